@@ -1,5 +1,5 @@
+import { checkNumber, checkType } from './checks.js';
 import { delayMsMax } from './limits.js';
-import { checkNumber, checkType } from './options.js';
 
 /** A handler throws this to stop all workers from starting jobs for a time. Its job keeps its place, and loses no attempt. */
 export class RateLimitError extends Error {

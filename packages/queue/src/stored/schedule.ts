@@ -1,7 +1,7 @@
 import { checkNames, namesOf, refused } from '@kv/arguments';
 import { Cron } from 'croner';
 
-import { checkType } from '../options.js';
+import { checkType } from '../checks.js';
 
 export interface Schedule {
   /** A cron line, such as `'30 2 * * *'`. A sixth field in front gives the seconds. */

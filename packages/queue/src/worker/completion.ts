@@ -2,7 +2,7 @@
 import { refused } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
-import { checkType } from '../options.js';
+import { checkType } from '../checks.js';
 import type { AnyTransaction, Tables } from '../stored/tables.js';
 import type { Ending, Lease } from './lease.js';
 import { refusal, WatchedPromise } from './watched-promise.js';

@@ -6,10 +6,10 @@ import { GroupCommit } from '../stored/group-commit.js';
 import { parsed } from '../stored/job-data.js';
 import { lostResult } from '../stored/layout.js';
 import type { AnyTransaction, Tables } from '../stored/tables.js';
-import type { Outcome } from './lanes/lane.js';
 import type { Ending } from './lease.js';
 import { isPassing, type Reporter } from './reporter.js';
 import type { Run } from './run.js';
+import type { Outcome } from './turn.js';
 
 /** A `completed` job has stored its end itself. One that is `handed-back` keeps its place and its attempt. */
 export type AttemptEnd = Ending | 'completed' | 'handed-back';

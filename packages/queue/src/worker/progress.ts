@@ -28,7 +28,7 @@ export class Progress {
     try {
       this.#text = values.encode(value);
     } catch (error) {
-      return refusal(error, this.#tables.ports.timers, this.#report);
+      return refusal(error as Error, this.#tables.ports.timers, this.#report);
     }
     if (!this.#isClosed) this.#writeSoon();
     return this.#lastWrite ?? Promise.resolve();

@@ -5,30 +5,18 @@
 import type { Rate } from '../options.js';
 import { Finder, type FinderOptions } from './finder.js';
 import type { Band } from './lanes/band.js';
-import { Lane, type Outcome } from './lanes/lane.js';
+import { Lane } from './lanes/lane.js';
 import { sweepLanes } from './lanes/lane-sweep.js';
 import { Lanes, type LanesOptions } from './lanes/lanes.js';
-import type { Candidate, HeldSlot } from './lease.js';
+import type { Candidate } from './lease.js';
 import { Pacer } from './pacer.js';
 import { Signals } from './signals.js';
 import { Sleeper } from './sleeper.js';
+import type { Outcome, Turn } from './turn.js';
 
 export interface SchedulerOptions extends Omit<FinderOptions & LanesOptions, 'wake'> {
   readonly rate: Rate | undefined;
   readonly onCancel: (jobKey: string) => void;
-}
-
-/** A job's way through the limits, from its choice until its end is stored. */
-export interface Turn {
-  readonly job: Candidate;
-  readonly slot: HeldSlot | undefined;
-  /** Whether the job must end before the next job of its group starts. */
-  readonly isOrdered: boolean;
-  /** Waits for the rate. Returns `false` if the claimed job must go back. */
-  readonly mayStart: () => boolean | Promise<boolean>;
-  /** Lets the next job of the group start. Further calls do nothing. */
-  readonly freeSlot: () => void;
-  readonly leave: (outcome: Outcome) => void;
 }
 
 /** The store's time may be corrected during a sleep, so none is longer than this. */
@@ -115,7 +103,7 @@ export class Scheduler {
     if (next === undefined || this.#mustWait((this.#pacer?.nextClaimMs() ?? 0) - nowMs)) return undefined;
     const turn = next instanceof Lane ? this.#lanes.take(next) : this.#takePlain(next, atMs);
     if (turn === undefined) this.#wakeAfter(0);
-    return turn && this.#withRate(turn);
+    return turn && this.#withLimits(turn);
   }
 
   /**
@@ -166,30 +154,32 @@ export class Scheduler {
     return undefined;
   }
 
-  #takePlain(job: Candidate, atMs: number): Omit<Turn, 'mayStart'> {
+  #takePlain(job: Candidate, atMs: number): Turn {
     this.#plainSinceMs = atMs;
     this.#finder.take(job);
     const leave = (outcome: Outcome): void => {
       if (outcome === 'handed-back') void this.#finder.offerAgain(job.key);
     };
-    return { job, slot: undefined, isOrdered: false, freeSlot: () => undefined, leave };
+    return { job, slot: undefined, isOrdered: false, mayStart: () => true, freeSlot: () => undefined, leave };
   }
 
-  #withRate({ job, slot, isOrdered, freeSlot, leave }: Omit<Turn, 'mayStart'>): Turn {
+  /** Makes the start wait for the rate, and for no pause to have begun during the claim. */
+  #withLimits(turn: Turn): Turn {
     const pacer = this.#pacer;
-    // A pause may have begun during the claim.
-    const isOpen = (): boolean => this.#signals.closedUntilMs <= this.#options.tables.time.nowMs();
-    if (pacer === undefined) return { job, slot, isOrdered, mayStart: isOpen, freeSlot, leave };
-    const endClaim = pacer.beginClaim();
+    const endClaim = pacer?.beginClaim();
     return {
-      job,
-      slot,
-      isOrdered,
-      mayStart: async () => (await pacer.waitForInstant().finally(endClaim)) && isOpen(),
-      freeSlot,
+      job: turn.job,
+      slot: turn.slot,
+      isOrdered: turn.isOrdered,
+      mayStart: async () => {
+        const isAllowed = (await turn.mayStart()) && (pacer === undefined || (await pacer.waitForInstant()));
+        endClaim?.();
+        return isAllowed && this.#signals.closedUntilMs <= this.#options.tables.time.nowMs();
+      },
+      freeSlot: () => turn.freeSlot(),
       leave: (outcome) => {
-        endClaim();
-        leave(outcome);
+        endClaim?.();
+        turn.leave(outcome);
       },
     };
   }

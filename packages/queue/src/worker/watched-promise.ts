@@ -23,7 +23,7 @@ export class WatchedPromise<Value> extends Promise<Value> {
 
 /** Returns a promise that rejects with the error. If nobody awaits or catches it, the error is reported instead of crashing the process. */
 export function refusal(
-  error: unknown,
+  error: Error,
   timers: Ports['timers'],
   report: (error: unknown) => void,
 ): Promise<never> {

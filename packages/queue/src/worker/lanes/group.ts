@@ -1,9 +1,9 @@
 import { slotPrefix } from '../../stored/lanes.js';
-import type { Lane, LaneContext } from './lane.js';
+import type { LaneContext } from './context.js';
 import { Slot } from './slot.js';
 
 /** What a worker knows of one group: its lanes and its slots. A lane without a group is a group of its own, which has no limit. */
-export class Group {
+export class Group<Lane extends { readonly dueMs: number; readonly expectedJobs: number }> {
   /** What the names of the group's lanes and slots begin with. */
   readonly prefix: string;
   /** The lanes, the highest priority first. */
@@ -28,6 +28,10 @@ export class Group {
 
   get isHeldByOthers(): boolean {
     return this.#holders !== undefined;
+  }
+
+  get busySlots(): number {
+    return this.#ownSlots.filter(({ state }) => state === 'busy').length;
   }
 
   get isUnused(): boolean {

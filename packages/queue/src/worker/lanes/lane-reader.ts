@@ -3,12 +3,7 @@ import { jobBytesMax } from '../../limits.js';
 import { before, endOf, inLane, stateOf, timeOf } from '../../stored/layout.js';
 import { textOf } from '../../stored/tables.js';
 import type { Candidate } from '../lease.js';
-import type { LaneContext } from './lane.js';
-
-export interface LaneJob extends Candidate {
-  /** How many jobs were before this one in the lane, when it was read. */
-  readonly position: number;
-}
+import type { LaneContext } from './context.js';
 
 export interface LaneRequest {
   readonly nowMs: number;
@@ -23,12 +18,13 @@ export interface LaneRequest {
 }
 
 export interface LaneResult {
-  readonly found: LaneJob[];
+  readonly found: Candidate[];
   /** No job lies before this key. It is undefined if the lane is empty. */
   readonly firstKey: string | undefined;
   /** A job other than those that were found or run here may be free from this time on. */
   readonly nextMs: number;
-  readonly isHeldByOthers: boolean;
+  /** How many jobs of the lane run on other workers. */
+  readonly runningElsewhere: number;
 }
 
 const shareMin = 4;
@@ -112,11 +108,11 @@ export class LaneReader {
     const isOrdered = settled !== undefined;
     const stored = new Set(isOrdered ? [...request.stored, ...this.#keysOfLastRead] : []);
     const keys = [];
-    const found: LaneJob[] = [];
-    let [nextMs, length, held] = [Infinity, 0, 0];
+    const found: Candidate[] = [];
+    let [nextMs, length, held, runningElsewhere] = [Infinity, 0, 0, 0];
     let isBlocked = false;
     for await (const job of jobs) {
-      const position = keys.push(job.key) - 1;
+      keys.push(job.key);
       const freeMs = this.#freeMsOf(job);
       if (own.has(job.key)) continue;
       if (freeMs > nowMs) {
@@ -124,11 +120,12 @@ export class LaneReader {
         isBlocked = timeOf(job.key) > nowMs || (isOrdered && holdsBackLane(job));
         if (isBlocked) break;
         held += 1;
+        if (stateOf(job.value).holder !== '') runningElsewhere += 1;
         continue;
       }
       // A range is no snapshot, so a fresh job and those behind it wait for a read that begins after it was stored.
       if (isOrdered && job.key > settled && !stored.has(job.key)) nextMs = 0;
-      if (nextMs > 0) found.push({ ...job, position });
+      if (nextMs > 0) found.push(job);
       length += job.key.length + job.value.state.length + (job.value.data?.length ?? 0);
       if (length >= foundLengthMax) break;
     }
@@ -136,7 +133,7 @@ export class LaneReader {
     if (found.length > 0) this.#jobLength = length / found.length;
     this.#held = held;
     this.#keysOfLastRead = isOrdered ? keys : [];
-    return { found, firstKey: keys[0], nextMs, isHeldByOthers: held > 0 };
+    return { found, firstKey: keys[0], nextMs, runningElsewhere };
   }
 
   /** Lists only keys, and then gets the jobs for which this worker is the first. */
@@ -152,18 +149,18 @@ export class LaneReader {
       textOf,
     );
     const jobs = await Promise.all(
-      keys.map(async (key, position) => {
+      keys.map(async (key) => {
         if (own.has(key) || timeOf(key) > nowMs || roster.rankFor(key, rivals) > 0) return [];
         const entry = await laneJobs.getEntry(key, options.read);
-        return entry === undefined ? [] : [{ ...entry, key, position }];
+        return entry === undefined ? [] : [{ ...entry, key }];
       }),
     );
     const found = jobs.flat().filter((job) => this.#freeMsOf(job) <= nowMs);
-    return { found, firstKey: keys[0], nextMs: 0, isHeldByOthers: true };
+    return { found, firstKey: keys[0], nextMs: 0, runningElsewhere: rivals.length };
   }
 
   /** Returns the overdue jobs, and those of the others for which this worker has its best rank. */
-  #shareOf(jobs: LaneJob[], rivals: readonly string[]): LaneJob[] {
+  #shareOf(jobs: Candidate[], rivals: readonly string[]): Candidate[] {
     if (rivals.length === 0) return jobs;
     const ranked = jobs.map((job) => ({ job, rank: this.#context.roster.rankFor(job.key, rivals) }));
     const best = ranked.reduce((lowest, { rank }) => Math.min(lowest, rank), Infinity);

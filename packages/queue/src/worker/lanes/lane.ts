@@ -4,32 +4,21 @@
  */
 import { placementOf } from '../../stored/lanes.js';
 import { earlier, inLane, type Mark, stampOf, timeOf, withoutLane } from '../../stored/layout.js';
-import type { Tables } from '../../stored/tables.js';
 import { lateMsMax } from '../cursors.js';
-import type { Roster } from '../roster.js';
+import type { Candidate } from '../lease.js';
+import type { Outcome } from '../turn.js';
+import type { LaneContext } from './context.js';
 import type { Group } from './group.js';
 import { LaneMarks } from './lane-marks.js';
-import { type LaneJob, LaneReader, type LaneResult } from './lane-reader.js';
-import type { Timing } from './timing.js';
+import { LaneReader, type LaneResult } from './lane-reader.js';
 
-export interface LaneContext {
-  readonly tables: Tables;
-  readonly roster: Roster;
-  readonly timing: Timing;
-  readonly leaseMs: number;
-  readonly limitOf: (group: string) => number;
-  /** Takes a change of the lane's marks that goes on in the background. */
-  readonly tidy: (lane: Lane, writing: Promise<void>) => void;
-}
-
-/** A job that is `gone` has left its key. One that is `lost` was taken by another worker. The others are still in the lane. */
-export type Outcome = 'gone' | 'lost' | 'stays' | 'handed-back' | 'passed-over';
+/** Takes a change of a lane's marks that goes on in the background. */
+export type Tidy = (lane: Lane, writing: Promise<void>) => void;
 
 /** The jobs of one read, and what has become of them. */
 interface Batch {
-  found: LaneJob[];
+  found: Candidate[];
   taken: number;
-  gone: number;
   /** If the lane had no job but those that were found or run here, these marks can be deleted once all are gone. */
   lastMarks: readonly string[] | undefined;
 }
@@ -43,16 +32,18 @@ export const retryMs = 500;
 export class Lane {
   readonly name: string;
   readonly priority: number;
-  readonly group: Group;
+  readonly group: Group<Lane>;
   readonly marks: LaneMarks;
   /** The line in which the lane waits for its turn, and the monotonic time since which it does. */
   line: Set<Lane> | undefined;
   sinceMs = 0;
   cancelTimer: (() => void) | undefined;
   isReading = false;
-  /** Whether the last read or claim has met another worker. */
-  isShared = false;
-  readonly #context: LaneContext;
+  /** About how many of the lane's jobs run on other workers, as the last read or claim has shown. */
+  runningElsewhere = 0;
+  /** While the end of an ordered job is being stored, this tells whether the next job may start afterwards. */
+  ending: Promise<boolean> | undefined;
+  readonly #context: LaneContext & { readonly tidy: Tidy };
   #reader: LaneReader | undefined;
   #batch: Batch | undefined;
   /** How many jobs the last read has left, or the read in flight is expected to find. */
@@ -61,7 +52,7 @@ export class Lane {
   #settled = '';
   #isDrained = false;
 
-  constructor(context: LaneContext, name: string, group: Group) {
+  constructor(context: LaneContext & { readonly tidy: Tidy }, name: string, group: Group<Lane>) {
     this.#context = context;
     this.name = name;
     this.priority = placementOf(name).priority;
@@ -103,9 +94,10 @@ export class Lane {
     if (this.#batch !== undefined) reader.adaptShare(this.#batch.taken, true);
     this.#backlog = this.expectedJobs;
     const { covered, stored } = marks.beginRead();
-    const batch: Batch = { found: [], taken: 0, gone: 0, lastMarks: covered };
+    const batch: Batch = { found: [], taken: 0, lastMarks: covered };
     const settled = stampOf(nowMs - lateMsMax);
-    const rivals = this.group.limit === Infinity && this.isShared ? roster.others : this.group.holders();
+    const rivals =
+      this.group.limit === Infinity && this.runningElsewhere > 0 ? roster.others : this.group.holders();
     [this.#batch, this.isReading, this.#isDrained] = [batch, true, false];
     try {
       const result = await reader.read({
@@ -127,13 +119,12 @@ export class Lane {
     this.#deleteMarksIfDrained();
   }
 
-  /** Returns the next job, whose position no longer counts the jobs that this worker has ended. */
-  take(): LaneJob {
+  take(): Candidate {
     const batch = this.#batch!;
     const job = batch.found.shift()!;
     batch.taken += 1;
     this.#reader!.running.add(job.key);
-    return { ...job, position: job.position - batch.gone };
+    return job;
   }
 
   /** Ends the turn of a job. */
@@ -141,9 +132,8 @@ export class Lane {
     const reader = this.#reader!;
     reader.running.delete(key);
     if (outcome === 'passed-over') reader.passOver(key, this.#context.tables.time.nowMs() + passedOverMs);
-    if (outcome === 'lost') this.isShared = true;
+    if (outcome === 'lost') this.runningElsewhere ||= 1;
     if (outcome !== 'gone') this.#dropBatch();
-    else if (this.#batch !== undefined && this.#batch.gone < this.#batch.taken) this.#batch.gone += 1;
     const isIdle = reader.running.size === 0 && !this.hasJob;
     if (isIdle && !this.#deleteMarksIfDrained()) this.marks.readAgainAt(0);
   }
@@ -163,11 +153,11 @@ export class Lane {
     result: LaneResult,
     { covered, nowMs }: { covered: readonly string[]; nowMs: number },
   ): void {
-    const { found, firstKey, nextMs, isHeldByOthers } = result;
+    const { found, firstKey, nextMs, runningElsewhere } = result;
     const reader = this.#reader!;
     this.marks.endRead(firstKey === undefined ? stampOf(nowMs) : withoutLane(firstKey));
     this.marks.readAgainAt(nextMs);
-    this.isShared = isHeldByOthers;
+    this.runningElsewhere = runningElsewhere;
     this.#backlog = nextMs === 0 ? Infinity : 0;
     if (nextMs < Infinity) batch.lastMarks = undefined;
     // A turn has failed during the read, so the read may be out of date.

@@ -13,27 +13,21 @@ import { laneOf, type Mark, withoutLane } from '../../stored/layout.js';
 import { unlessFull } from '../../stored/tables.js';
 import { Sleeper } from '../sleeper.js';
 import { Band, moveTo, type Standing } from './band.js';
+import type { LaneContext } from './context.js';
 import { Group } from './group.js';
-import { Lane, type LaneContext, type Outcome, retryMs } from './lane.js';
+import { Lane, retryMs, type Tidy } from './lane.js';
 import { marksMax } from './lane-marks.js';
-import type { LaneJob } from './lane-reader.js';
+import { LaneTurn } from './lane-turn.js';
 import type { Slot } from './slot.js';
 import { Timing } from './timing.js';
 
-export interface LanesOptions extends Omit<LaneContext, 'tidy' | 'timing'> {
+export interface LanesOptions extends Omit<LaneContext, 'timing'> {
   /** Is called when a lane may have a job to start. */
   readonly wake: () => void;
   readonly report: (error: unknown) => void;
 }
 
-export interface LaneTurn {
-  readonly job: LaneJob;
-  readonly slot: Slot | undefined;
-  readonly isOrdered: boolean;
-  /** Frees the slot for the next job. Further calls do nothing. */
-  readonly freeSlot: () => void;
-  readonly leave: (outcome: Outcome) => void;
-}
+type LaneGroup = Group<Lane>;
 
 /** Idle slots and open lanes are checked this often. */
 const tendEveryMs = 25;
@@ -45,11 +39,11 @@ export class Lanes {
   /** The bands, the highest priority first. That of priority 0 always exists, because the plain jobs take their turns there. */
   readonly bands: Band[];
   readonly #options: LanesOptions;
-  readonly #context: LaneContext;
-  readonly #groups = new Map<string, Group>();
+  readonly #context: LaneContext & { readonly tidy: Tidy };
+  readonly #groups = new Map<string, LaneGroup>();
   /** These maps hold the monotonic time of the last read or job, the oldest first. */
   readonly #openLanes = new Map<Lane, number>();
-  readonly #idleSlots = new Map<Slot, { readonly group: Group; readonly sinceMs: number }>();
+  readonly #idleSlots = new Map<Slot, { readonly group: LaneGroup; readonly sinceMs: number }>();
   readonly #writes = new Set<Promise<void>>();
   readonly #pauses: Sleeper;
   #aligned: { readonly others?: readonly string[]; readonly offsetMs: number } = { offsetMs: NaN };
@@ -118,33 +112,18 @@ export class Lanes {
   take(lane: Lane): LaneTurn | undefined {
     const { group } = lane;
     const { limit } = group;
-    let slot = limit === Infinity ? undefined : group.takeSlot(limit);
+    const slot = limit === Infinity ? undefined : group.takeSlot(limit);
     moveTo(lane, undefined);
-    if (limit < Infinity && slot === undefined) return undefined;
-    const job = lane.take();
-    if (slot !== undefined) {
-      slot.mayStandIn = job.position < limit;
-      this.#idleSlots.delete(slot);
-    }
+    const turn =
+      limit < Infinity && slot === undefined
+        ? undefined
+        : new LaneTurn(lane, slot, limit, (freed) => {
+            if (freed !== undefined) this.#letIdle(group, freed);
+            this.#reviewGroup(group);
+          });
+    if (slot !== undefined) this.#idleSlots.delete(slot);
     this.#reviewGroup(group);
-    const freeSlot = (): void => {
-      if (slot !== undefined) this.#letIdle(group, slot);
-      slot = undefined;
-    };
-    return {
-      job,
-      slot,
-      isOrdered: limit === 1,
-      freeSlot: () => {
-        freeSlot();
-        this.#reviewGroup(group);
-      },
-      leave: (outcome) => {
-        freeSlot();
-        lane.leave(job.key, outcome);
-        this.#reviewGroup(group);
-      },
-    };
+    return turn;
   }
 
   /** Releases the idle slots, and resolves once all writes have ended. */
@@ -170,7 +149,7 @@ export class Lanes {
     this.#reviewGroup(lane.group);
   }
 
-  #reviewGroup(group: Group): void {
+  #reviewGroup(group: LaneGroup): void {
     if (this.#pauses.isStopped()) return;
     for (const lane of group.lanes) this.#review(lane);
     if (group.isUnused && this.#groups.get(group.prefix) === group) this.#groups.delete(group.prefix);
@@ -195,14 +174,14 @@ export class Lanes {
   }
 
   /** A lane that another worker is known to serve is one step further away. */
-  #standingOf({ group, isShared }: Lane): Standing {
+  #standingOf({ group, runningElsewhere }: Lane): Standing {
     const rank = this.#rankFor(group);
     if (rank === 0) return 0;
     if (group.isJoined) return 'joined';
-    return Math.ceil(Math.log2(rank + 1)) + Number(isShared || group.isHeldByOthers);
+    return Math.ceil(Math.log2(rank + 1)) + Number(runningElsewhere > 0 || group.isHeldByOthers);
   }
 
-  #rankFor(group: Group): number {
+  #rankFor(group: LaneGroup): number {
     return this.#options.roster.rankFor(group.prefix);
   }
 
@@ -212,7 +191,7 @@ export class Lanes {
     void this.#tend();
   }
 
-  #letIdle(group: Group, slot: Slot): void {
+  #letIdle(group: LaneGroup, slot: Slot): void {
     // A slot that was refused stays out of use for a while, because the watch may not have reported its holder yet.
     slot.state = slot.endsAtMs === -Infinity ? 'unusable' : 'idle';
     this.#idleSlots.set(slot, { group, sinceMs: this.#monotonicMs() });
@@ -229,7 +208,8 @@ export class Lanes {
       const atMs = this.#monotonicMs();
       for (const [slot, { group, sinceMs }] of this.#idleSlots) {
         if (atMs - sinceMs < lingerMs) break;
-        this.#release(group, slot);
+        // Another worker would find the job still held, and would put its lane off until the end of the lease.
+        if (group.lanes.every(({ ending }) => ending === undefined)) this.#release(group, slot);
       }
       for (const [lane, readAtMs] of this.#openLanes) {
         if (atMs - readAtMs < staleMs) break;
@@ -241,7 +221,7 @@ export class Lanes {
     this.#isTending = false;
   }
 
-  #release(group: Group, slot: Slot): void {
+  #release(group: LaneGroup, slot: Slot): void {
     this.#idleSlots.delete(slot);
     this.#track(
       group,
@@ -258,7 +238,7 @@ export class Lanes {
     this.#track(lane.group, writing.catch(unlessFull).catch(readAgain));
   }
 
-  #track(group: Group, writing: Promise<void>): void {
+  #track(group: LaneGroup, writing: Promise<void>): void {
     const tracked = writing.catch(this.#options.report).finally(() => {
       this.#writes.delete(tracked);
       this.#reviewGroup(group);
@@ -277,10 +257,10 @@ export class Lanes {
     return lane;
   }
 
-  #groupOf(lane: string): Group {
+  #groupOf(lane: string): LaneGroup {
     return this.#groups.getOrInsertComputed(
       groupPrefixOf(lane),
-      (prefix) => new Group(this.#context, prefix, placementOf(lane).group),
+      (prefix) => new Group<Lane>(this.#context, prefix, placementOf(lane).group),
     );
   }
 

@@ -2,7 +2,7 @@ import { hasCode } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
 import { type HeldSlot, marginMs } from '../lease.js';
-import type { LaneContext } from './lane.js';
+import type { LaneContext } from './context.js';
 
 /** A slot is not extended while this share of its lease is left. */
 const freshShare = 3 / 4;
@@ -13,7 +13,7 @@ export class Slot implements HeldSlot {
   /** An `unusable` slot was refused, or is being released. */
   state: 'busy' | 'idle' | 'unusable' = 'busy';
   endsAtMs = -Infinity;
-  /** A full store refuses new slots, and must still drain. The first jobs of each lane then stand in for them. */
+  /** A full store refuses new slots, and must still drain. The running jobs of each lane then stand in for them. */
   mayStandIn = false;
   readonly #context: LaneContext;
   readonly #key: string;

@@ -1,0 +1,90 @@
+/** Groups, rates and results of the job queue under a quota that stays full. */
+import { afterEach, expect, it } from '@jest/globals';
+import { Queue } from '@kv/queue';
+import { testCluster, type TestCluster } from '@kv/simulator';
+
+let cluster: TestCluster;
+afterEach(() => cluster.stop());
+
+const quiet = { onError: () => undefined };
+const range = (count: number) => Array.from({ length: count }, (_, index) => index);
+
+async function fullQueue(jobs: Parameters<Queue<number>['addMany']>[0]) {
+  cluster = await testCluster({ nodes: 1, quotas: { 'queue:': 100_000 }, time: 'ticking' });
+  const { clock, timers } = cluster;
+  const client = cluster.client();
+  const queue = new Queue<number>(client, 'mail', { clock, timers });
+  async function until(isReached: () => unknown) {
+    while (!(await isReached())) await new Promise<void>((resolve) => timers.after(10, resolve));
+  }
+  await queue.addMany(jobs);
+  await client.put('queue:ballast', 'x'.repeat(200_000), { ignoreQuota: true });
+  await until(() =>
+    client.put('queue:probe', '').then(
+      () => client.delete('queue:probe').then(() => false),
+      () => true,
+    ),
+  );
+  return { client, queue, until };
+}
+
+it('drains an ordered group with a rate and a retry, and lists the job that has died there', async () => {
+  const { queue, until } = await fullQueue(range(6).map((data) => ({ data, group: 'a' })));
+  const started: number[] = [];
+  queue.work(
+    (data, { attempt }) => {
+      started.push(data);
+      if (data === 3 || (data === 1 && attempt === 1)) throw new Error('refused');
+    },
+    {
+      ...quiet,
+      concurrency: 4,
+      groupConcurrency: 1,
+      attempts: 2,
+      backoffMs: () => 20,
+      rate: { max: 100, perMs: 1_000 },
+    },
+  );
+  await until(() => started.includes(5));
+  expect(started).toEqual([0, 1, 1, 2, 3, 3, 4, 5]);
+  const dead = await Array.fromAsync(queue.dead());
+  expect(dead).toMatchObject([{ data: 3, group: 'a', error: expect.stringContaining('too full') }]);
+  expect(await queue.removeDead(dead[0]!.key)).toBe(true);
+  await until(async () => !(await queue.stats()).hasDueJobs);
+});
+
+it('ends a job whose result does not fit, and says that the result was not kept', async () => {
+  const { queue } = await fullQueue([{ data: 1, id: 'a', group: 'a', keepResultMs: 60_000 }]);
+  let runs = 0;
+  queue.work(() => `${(runs += 1)}`.repeat(5_000), quiet);
+  await expect(queue.result('a')).rejects.toMatchObject({
+    reason: 'not-kept',
+    message: expect.stringContaining('too full'),
+  });
+  expect(runs).toBe(1);
+});
+
+it('cancels a job and removes a group', async () => {
+  const { queue } = await fullQueue(range(3).map((data) => ({ data, id: `${data}`, group: 'a' })));
+  expect([
+    await queue.cancel('0'),
+    await queue.removeGroup('a'),
+    await Array.fromAsync(queue.jobs()),
+  ]).toEqual([true, 2, []]);
+});
+
+it('stores the writes of onDead once there is room for them', async () => {
+  const { client, queue, until } = await fullQueue([{ data: 1, group: 'a' }]);
+  let runs = 0;
+  queue.work(() => Promise.reject(new Error(`run ${(runs += 1)}`)), {
+    ...quiet,
+    attempts: 1,
+    leaseMs: 2_000,
+    onDead: (_, tx) => tx.increment('failures'),
+  });
+  await until(async () => (await queue.counts()).dead === 1);
+  expect(await client.get('failures')).toBeUndefined();
+  await client.delete('queue:ballast');
+  await until(async () => (await queue.stats()).dead === 1);
+  expect([runs, await client.get('failures')]).toEqual([1, '1']);
+});
