@@ -6,6 +6,7 @@ import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
+import { fastPathBugs } from './fast-path-bugs.js';
 import { importBugs } from './import-bugs.js';
 import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
@@ -60,6 +61,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...lockBugs,
   ...queueBugs,
   ...roomBugs,
+  ...fastPathBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

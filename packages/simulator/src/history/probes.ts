@@ -47,23 +47,30 @@ export class Probes {
   async run(probes: readonly Probe[], clients = this.#clients): Promise<Failure[]> {
     if (this.areOff) return this.#world.sleep(1).then(() => []);
     const failures = await Promise.all(
-      probes.map((probe, index) => {
-        this.#id += 1;
-        return clients[index % clients.length]!.run({
-          id: this.#id,
-          client: 0,
-          sequence: 0,
-          level: probe.kind === 'scan' ? 'quorum' : this.#level,
-          ttlMs: 0,
-          valueBytes: 10,
-          thinkMs: 0,
-          timeoutMs: timeoutMsDefault,
-          abandonMs: 0,
-          wantPrevious: false,
-          ...probe,
-        });
-      }),
+      probes.map((probe, index) => clients[index % clients.length]!.run(this.#operationOf(probe))),
     );
     return failures.filter((failure) => failure !== undefined);
+  }
+
+  /** Runs puts through `putMany`, or deletes through `deleteMany`. Returns the failures. */
+  runAsOneCall(probes: readonly Probe[], client: SimulatedClient): Promise<Failure[]> {
+    return client.runAsOneCall(probes.map((probe) => this.#operationOf(probe)));
+  }
+
+  #operationOf(probe: Probe): PlannedOperation {
+    this.#id += 1;
+    return {
+      id: this.#id,
+      client: 0,
+      sequence: 0,
+      level: probe.kind === 'scan' ? 'quorum' : this.#level,
+      ttlMs: 0,
+      valueBytes: 10,
+      thinkMs: 0,
+      timeoutMs: timeoutMsDefault,
+      abandonMs: 0,
+      wantPrevious: false,
+      ...probe,
+    };
   }
 }

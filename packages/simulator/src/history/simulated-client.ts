@@ -1,19 +1,9 @@
-import { type ClientTransport, isKvError, KvClient, unknown } from '@kv/client';
-import type {
-  DeleteRequest,
-  GetRequest,
-  GetResponse,
-  PutRequest,
-  ReplicaReadRequest,
-  ReplicaReadResponse,
-  ReplicaWriteRequest,
-} from '@kv/proto';
+import { type ClientTransport, KvClient } from '@kv/client';
+import type { GetRequest, GetResponse, ReplicaReadRequest, ReplicaReadResponse } from '@kv/proto';
 import type { SeededRandom } from '@kv/testing';
 import type {
   HistoryRecorder,
-  PreviousReport,
   ReadAnswer,
-  RecordedWrite,
   ScannedRange,
   SerialRead,
 } from '@kv/testing/checkers';
@@ -37,9 +27,9 @@ import { type Exporting, takeExport } from './client-export.js';
 import { ClientTransactions } from './client-transactions.js';
 import { ClientUpdates, type Limits } from './client-updates.js';
 import { ClientWatcher, type Watching } from './client-watcher.js';
+import { ClientWrites } from './client-writes.js';
 import type { EvidenceCollector } from './evidence.js';
-import { valueOf } from './planned-value.js';
-import { isSameVersion, ReadResponses } from './read-responses.js';
+import { ReadResponses } from './read-responses.js';
 
 export interface SimulatedClientPorts {
   readonly world: World;
@@ -73,13 +63,7 @@ export class SimulatedClient {
   readonly #client: KvClient;
   readonly #updates: ClientUpdates;
   readonly #transactions: ClientTransactions;
-  /** Counts writes as the client does, to recognise them on the wire. */
-  #writes = 0;
-  readonly #bySequence = new Map<number, RecordedWrite>();
-  /** The requests of the writes that the client sent directly to two owners, by sequence number. */
-  readonly #replicaWrites = new Map<number, ReplicaWriteRequest>();
-  /** The sequence numbers of the writes that have reached the wire. */
-  readonly #sent = new Set<number>();
+  readonly #writes: ClientWrites;
   readonly #reads = new ReadResponses();
 
   constructor(
@@ -116,6 +100,8 @@ export class SimulatedClient {
     this.#client = new KvClient(isProxied ? proxyAddress : endpoints, options, clientPorts);
     const sleep = (delayMs: number): Promise<void> => this.sleep(delayMs);
     this.#updates = new ClientUpdates(number, { ...ports, client: this.#client, sleep });
+    const note = (id: number, what: () => string): void => this.#note(id, what);
+    this.#writes = new ClientWrites(number, { ...ports, client: this.#client, note });
     this.#transactions = new ClientTransactions(this.host, { ...ports, client: this.#client });
   }
 
@@ -141,10 +127,17 @@ export class SimulatedClient {
       if (isOfTransactions(operation.key)) return await this.#amongTransactions(operation, limits);
       if (kind === 'get') return await this.#get(operation, options);
       if (isUpdate(kind)) return await this.#update(operation, limits);
-      return await this.#write(operation, options);
+      const failed = await this.#writes.write(operation, options);
+      return failed && this.#failed(operation.id, failed.error, [failed.id]);
     } finally {
       cancel?.();
     }
+  }
+
+  /** Runs plain writes in one call of `putMany` or `deleteMany`, and records each. Returns the failures. */
+  async runAsOneCall(operations: readonly PlannedOperation[]): Promise<Failure[]> {
+    const failed = await this.#writes.writeMany(operations);
+    return failed.map(({ operation, error, id }) => this.#failed(operation.id, error, [id]));
   }
 
   /** Begins a watch, and records its events until it is closed. */
@@ -234,40 +227,6 @@ export class SimulatedClient {
     }
   }
 
-  async #write(operation: PlannedOperation, options: object): Promise<Failure | undefined> {
-    const { id, kind, key, level, ttlMs, wantPrevious } = operation;
-    const value = kind === 'put' ? valueOf(operation) : undefined;
-    const recorded = this.#ports.recorder.write({
-      client: this.#number,
-      key,
-      level,
-      value,
-      ttlMs: kind === 'put' ? ttlMs : 0,
-    });
-    this.#writes += 1;
-    const sequence = this.#writes;
-    this.#bySequence.set(sequence, recorded);
-    this.#note(id, () => `${kind} ${key} at ${level} begins: ${value ?? ''} ttl ${ttlMs}`);
-    const asked = { ...options, previous: wantPrevious };
-    try {
-      const { version, previous } =
-        value === undefined
-          ? await this.#client.delete(key, asked)
-          : await this.#client.put(key, value, { ...asked, ttlMs: ttlMs || undefined });
-      const write = this.#replicaWrites.get(sequence);
-      if (isSameVersion(write?.version, version)) this.#ports.evidence.acknowledgedAtQuorum(write!);
-      // The client itself gives a version to a write that a later one has overwritten (rule *Call order*).
-      if (!this.#sent.has(sequence)) recorded.stamped(version);
-      recorded.ended({ outcome: 'ok', version, previous: previousReport(previous, wantPrevious) });
-      this.#note(id, () => `${kind} ${key}: ok ${version.timestamp}@${version.node}`);
-      return undefined;
-    } catch (error) {
-      const outcome = (isKvError(error) ? error.outcome : undefined) ?? 'unknown';
-      recorded.ended({ outcome });
-      return this.#failed(id, error, [recorded.id]);
-    }
-  }
-
   async #update(operation: PlannedOperation, limits: Limits): Promise<Failure | undefined> {
     const { id, kind, key } = operation;
     this.#note(id, () => `${kind} ${key} begins`);
@@ -285,7 +244,7 @@ export class SimulatedClient {
   async #amongTransactions(operation: PlannedOperation, limits: Limits): Promise<Failure | undefined> {
     const { id, kind, key } = operation;
     this.#note(id, () => `${kind} ${key} begins`);
-    if (kind === 'put' || kind === 'delete') this.#writes += 1;
+    if (kind === 'put' || kind === 'delete') this.#writes.skip();
     return this.#transactions.run(operation, limits).then(
       () => undefined,
       (error: unknown) => this.#failed(id, error, []),
@@ -294,20 +253,12 @@ export class SimulatedClient {
 
   #onRequest(method: string, request: unknown): void {
     this.#updates.onRequest(method, request);
-    if (!writes.has(method)) return;
-    const { operationId, key } = request as PutRequest | DeleteRequest | ReplicaWriteRequest;
-    if (isOfTransactions(key.toString())) return;
-    const sequence = operationId.readUInt32BE(12);
-    if (method === 'kv.ReplicaWrite') this.#replicaWrites.set(sequence, request as ReplicaWriteRequest);
-    const write = this.#bySequence.get(sequence);
-    if (write === undefined)
-      throw new Error(`${this.host} sends a write that it never began: ${key.toString()}`);
-    this.#sent.add(sequence);
-    this.#ports.evidence.requested(operationId, write);
+    this.#writes.onRequest(method, request);
   }
 
   #onResponse(method: string, response: unknown, request: unknown): void {
     this.#updates.onResponse(method, response, request);
+    this.#writes.onResponse(method, response, request);
     if (method === 'kv.Get') this.#reads.arrived(request as GetRequest, response as GetResponse);
     if (method === 'kv.ReplicaRead') {
       this.#reads.shown(request as ReplicaReadRequest, response as ReplicaReadResponse);
@@ -327,8 +278,6 @@ export class SimulatedClient {
   }
 }
 
-const writes: ReadonlySet<string> = new Set(['kv.Put', 'kv.Delete', 'kv.Set', 'kv.ReplicaWrite']);
-
 /**
  * Returns a scan's range, or undefined for an unordered scan of all keys. Half of the ranges are reversed,
  * and some begin after a key.
@@ -337,10 +286,4 @@ function rangeOf({ id, key }: PlannedOperation): ScannedRange | undefined {
   if (id % 4 === 0) return undefined;
   const prefix = id % 4 === 1 ? '' : key.slice(0, 1 + (id % 2));
   return { prefix, after: id % 3 === 0 ? key : '', reverse: id % 8 >= 4 };
-}
-
-function previousReport(previous: string | undefined | typeof unknown, wanted: boolean): PreviousReport {
-  if (!wanted) return { kind: 'not-asked' };
-  if (previous === undefined) return { kind: 'none' };
-  return previous === unknown ? { kind: 'unknown' } : { kind: 'value', value: previous, version: undefined };
 }

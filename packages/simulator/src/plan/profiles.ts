@@ -1,6 +1,7 @@
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { cacheAbsence, cacheProfiles, cacheZones } from './cache-profiles.js';
 import { exportProfiles } from './export-profiles.js';
+import { fastPathProfiles } from './fast-path-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
 import { lossProfiles, oldCopies } from './loss-profiles.js';
@@ -484,6 +485,7 @@ export const profiles = {
   ...queueProfiles,
   'old-copies': { ...harmedCopies, ...oldCopies },
   'cache-absence': cacheAbsence,
+  ...fastPathProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -10,7 +10,9 @@ import { isSameVersion } from './version-order.js';
  * it began, nor alive after that time has passed since it was acknowledged. Both bounds allow for the
  * history's clock tolerance. (That an expired value stays expired is checked by *monotonic*.)
  *
- * Judged: each read of a put with a known time to live, in histories that name a tolerance.
+ * Nor does a write that begins after that time report the put's value as the previous one, however old its own version is.
+ *
+ * Judged: each read of a put with a known time to live, and each such report, in histories that name a tolerance.
  */
 export function checkExpiry(history: IndexedHistory, findings: Findings): void {
   const { expiryToleranceMs, drifts = [] } = history.history;
@@ -27,16 +29,34 @@ export function checkExpiry(history: IndexedHistory, findings: Findings): void {
       if (wrong === undefined) continue;
       findings.reportOperations(`${wrong}, lives for ${put.ttlMs} ms`, [put, read]);
     }
+    for (const write of key.writes) {
+      const put = replacedPutOf(key, write);
+      if (put === undefined) continue;
+      findings.judged += 1;
+      const during = drifts.filter((drift) => overlaps(drift, put) || overlaps(drift, write));
+      const toleranceMs = expiryToleranceMs + Math.max(0, ...during.map(({ errorMs }) => errorMs));
+      if (write.beganMs <= put.endedMs + put.ttlMs + toleranceMs) continue;
+      findings.reportOperations(`reported as replaced after its expiry, lives for ${put.ttlMs} ms`, [put, write]);
+    }
   }
 }
 
 type ExpiringPut = WriteOperation & { readonly ttlMs: number };
 
 function putOf(key: KeyHistory, read: number): ExpiringPut | undefined {
-  const writer = key.writes[key.versionsRead[read]!];
-  return writer?.kind === 'put' && writer.ttlMs !== undefined && writer.ttlMs > 0
-    ? (writer as ExpiringPut)
-    : undefined;
+  return ifExpiring(key.writes[key.versionsRead[read]!]);
+}
+
+/** A report names no version, so it is judged only if the value had one, which was acknowledged. */
+function replacedPutOf(key: KeyHistory, { previous }: WriteOperation): ExpiringPut | undefined {
+  if (previous.kind !== 'value') return undefined;
+  const [writer, ...others] = key.writersOfValue(previous.value);
+  const isCertain = others.length === 0 && writer?.outcome === 'ok' && writer.stamps.length === 1;
+  return isCertain ? ifExpiring(writer) : undefined;
+}
+
+function ifExpiring(write: WriteOperation | undefined): ExpiringPut | undefined {
+  return write?.kind === 'put' && (write.ttlMs ?? 0) > 0 ? (write as ExpiringPut) : undefined;
 }
 
 /** One clock alone may decide a read at ONE. */

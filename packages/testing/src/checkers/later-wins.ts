@@ -1,10 +1,11 @@
+import type { Version } from './basic-types.js';
 import type { Findings } from './findings.js';
 import { Floor } from './floor.js';
 import type { WriteOperation } from './history.js';
 import type { IndexedHistory } from './indexed-history.js';
 import { isStrong, isWrite, type KeyHistory } from './key-history.js';
 import { sweep } from './sweep.js';
-import { compareVersions } from './version-order.js';
+import { compareVersions, textOfVersion } from './version-order.js';
 
 /**
  * *Later wins*: an acknowledged write at QUORUM, ALL or LINEARIZABLE has a version above
@@ -19,10 +20,43 @@ import { compareVersions } from './version-order.js';
  * after a second one was issued, and an abandoned attempt that comes back. Stamps of attempts answered `not
  * applied` do not count: nothing of them may exist, which *honest outcome* judges.
  *
+ * A write at LINEARIZABLE may propose a version that is older than the write. Whatever its outcome, a replica stores that version only if it
+ * lies above all that was acknowledged or read at these levels before the write began (rule *Fast path*).
+ *
  * Judged: each acknowledged write at those levels that something came before.
  */
 export function checkLaterWins(history: IndexedHistory, findings: Findings): void {
-  for (const key of history.keys.values()) checkKey(key, findings);
+  const lowestStored = lowestStoredVersions(history);
+  for (const key of history.keys.values()) {
+    checkKey(key, findings);
+    checkStored(key, lowestStored, findings);
+  }
+}
+
+type LowestStored = ReadonlyMap<WriteOperation, Version>;
+
+function lowestStoredVersions({ history, appendedWrites }: IndexedHistory): LowestStored {
+  const lowest = new Map<WriteOperation, Version>();
+  for (const [index, { version }] of (history.evidence.appended ?? []).entries()) {
+    const write = appendedWrites[index];
+    if (write?.level !== 'linearizable') continue;
+    if (compareVersions(version, lowest.get(write) ?? version) <= 0) lowest.set(write, version);
+  }
+  return lowest;
+}
+
+function checkStored(key: KeyHistory, lowestStored: LowestStored, findings: Findings): void {
+  const certain = new Floor();
+  sweep(key, {
+    ended: (operation) => certain.raiseByAnswer(operation),
+    began: (write) => {
+      if (!isWrite(write) || certain.version === undefined) return;
+      const stored = lowestStored.get(write);
+      if (stored === undefined || compareVersions(stored, certain.version) > 0) return;
+      const because = `the later one was stored as ${textOfVersion(stored)}, which does not win`;
+      findings.reportOperations(because, [certain.operation!, write]);
+    },
+  });
 }
 
 function checkKey(key: KeyHistory, findings: Findings): void {

@@ -26,6 +26,14 @@ export const expiry: readonly KnownBad[] = [
     tell: (isBad) => expiring([put, read(isBad ? 1_120 : 1_100, 1_200, ['a', 5])]),
   },
   {
+    name: 'reported as the previous value long after its time',
+    rejectedBy: ['expiry'],
+    tell: (isBad) => {
+      const previous = { kind: 'value', value: 'a', version: undefined } as const;
+      return expiring([put, write(isBad ? 1_120 : 1_100, 1_200, { stamps: [6], previous })]);
+    },
+  },
+  {
     name: 'at ONE as well',
     rejectedBy: ['expiry'],
     tell: (isBad) => expiring([put, read(isBad ? 2_000 : 900, 2_100, ['a', 5], { level: 'one' })]),

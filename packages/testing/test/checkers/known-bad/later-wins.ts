@@ -1,4 +1,4 @@
-import { history, read, write } from '../story.js';
+import { appended, history, read, write } from '../story.js';
 import type { KnownBad } from './known-bad.js';
 
 const a = write(0, 10, { value: 'a', stamps: [5] });
@@ -8,6 +8,14 @@ export const laterWins: readonly KnownBad[] = [
     name: 'a later write with a slow clock loses',
     rejectedBy: ['later-wins'],
     tell: (isBad) => history([a, write(20, 30, { value: 'b', stamps: [isBad ? 4 : 6] })]),
+  },
+  {
+    name: 'a replica stores a proposed version that an earlier write has overtaken',
+    rejectedBy: ['later-wins'],
+    tell: (isBad) => {
+      const proposed = write(20, 30, { value: 'b', stamps: [4], outcome: 'unknown', level: 'linearizable' });
+      return history([a, proposed], isBad ? appended(5, 4) : appended(5));
+    },
   },
   {
     name: 'two late acknowledgements of the old stamp count, the second stamp beats a later write',
