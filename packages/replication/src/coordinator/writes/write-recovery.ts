@@ -9,7 +9,7 @@
  *                   └─ otherwise ───────────────────────────────> traced like an expired ticket, which may end `unknown`
  */
 import { KvError } from '@kv/errors';
-import { compareVersions } from '@kv/hlc';
+import { compareVersions, zeroTimestamp } from '@kv/hlc';
 
 import { uncertainError } from '../../errors.js';
 import type { RecallRequest, Recollection } from '../../ports.js';
@@ -63,7 +63,9 @@ export class WriteRecovery extends Operation<never, never, WriteResult> {
     // The read also gives a newer record to a quorum, whose owners can then deny the version.
     const request = { key, consistency: 'linearizable' } as const;
     const { version } = await this.context.get(request, { timeoutMs: this.timeLeftMs() });
-    return version === undefined || compareVersions(version, reserved!) <= 0 ? 'proven' : this.#askOwners();
+    // A key without a record may have had a delete anywhere below the purge floor.
+    const newest = version ?? { timestamp: this.context.purgeFloor?.() ?? zeroTimestamp, node: 0 };
+    return compareVersions(newest, reserved!) <= 0 ? 'proven' : this.#askOwners();
   }
 
   #askOwners(): Promise<Finding> {
