@@ -25,7 +25,8 @@ export const fastPathBugs: readonly DeliberateBug[] = [
     ...replacing({
       file: 'replication/coordinator/batching/proposed-batch.js',
       code: 'this.#held.push(member);',
-      instead: '{ this.#held.push(member); this.context.replica(member)?.write(this.request, { onAnswers() {} }); }',
+      instead:
+        '{ this.#held.push(member); this.context.replica(member)?.write(this.request, { onAnswers() {} }); }',
     }),
   },
   {
@@ -76,7 +77,7 @@ export const fastPathBugs: readonly DeliberateBug[] = [
     name: 'recovery-ignores-newer-record',
     breaks: 'a recovery proves a version although its read has found a newer record',
     checker: 'later-wins',
-    ...replacing({ file: writeRecovery, code: 'compareVersions(version, reserved) <= 0', instead: 'true' }),
+    ...replacing({ file: writeRecovery, code: 'compareVersions(newest, reserved) <= 0', instead: 'true' }),
   },
   {
     ...recovery,
@@ -90,7 +91,11 @@ export const fastPathBugs: readonly DeliberateBug[] = [
     name: 'write-back-forgotten',
     breaks: 'an owner denies a version whose write-back it has acknowledged',
     checker: 'once',
-    ...replacing({ file: versionMemory, code: "(isPassed || kind === 'stored')", instead: "kind === 'stored'" }),
+    ...replacing({
+      file: versionMemory,
+      code: "(isPassed || kind === 'stored')",
+      instead: "kind === 'stored'",
+    }),
   },
   {
     ...recovery,
@@ -115,7 +120,11 @@ export const fastPathBugs: readonly DeliberateBug[] = [
     name: 'mark-acknowledges-proposal',
     breaks: 'a version that is not proven is acknowledged because its trace ends at a mark',
     checker: 'later-wins',
-    ...replacing({ file: writeRecovery, code: '{ write, version, ...finding }', instead: '{ write, version }' }),
+    ...replacing({
+      file: writeRecovery,
+      code: '{ write, version, ...finding }',
+      instead: '{ write, version }',
+    }),
   },
   {
     ...recovery,

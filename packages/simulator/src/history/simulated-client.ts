@@ -1,12 +1,7 @@
 import { type ClientTransport, KvClient } from '@kv/client';
 import type { GetRequest, GetResponse, ReplicaReadRequest, ReplicaReadResponse } from '@kv/proto';
 import type { SeededRandom } from '@kv/testing';
-import type {
-  HistoryRecorder,
-  ReadAnswer,
-  ScannedRange,
-  SerialRead,
-} from '@kv/testing/checkers';
+import type { HistoryRecorder, ReadAnswer, ScannedRange, SerialRead } from '@kv/testing/checkers';
 
 import { type ClientTransportPorts, createClientTransport } from '../network/client-transport.js';
 import { createProxyTransport, proxyAddress } from '../network/grpc-proxy.js';

@@ -17,7 +17,7 @@ import {
   usage,
 } from './command-line.js';
 import { explain } from './explain.js';
-import { shortOfMinimum } from './minimum.js';
+import { shortOfFastWrites, shortOfMinimum } from './minimum.js';
 import { createProgress } from './progress.js';
 import { proveBugs } from './prove-bugs.js';
 import { runPlan } from './run-plan.js';
@@ -151,7 +151,7 @@ async function runMany(command: Command, { workers, own }: Surroundings): Promis
     own.stderr.write(`sim: this run proves nothing: ${summary.provesNothing}\n`);
     return exitCodes.failed;
   }
-  const short = command.full ? shortOfMinimum(summary, command) : undefined;
+  const short = command.full ? (shortOfMinimum(summary, command) ?? shortOfFastWrites(reports)) : undefined;
   if (short !== undefined) {
     own.stderr.write(`sim: below the minimum of a full run: ${short}\n`);
     return exitCodes.failed;

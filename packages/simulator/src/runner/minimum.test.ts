@@ -1,6 +1,12 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { minimum, seedsOfFullRun, shortOfMinimum } from './minimum.js';
+import {
+  minimum,
+  profilesWithFastWrites,
+  seedsOfFullRun,
+  shortOfFastWrites,
+  shortOfMinimum,
+} from './minimum.js';
 
 describe('the minimum of a full run', () => {
   it('is satisfied by exactly so much', () => {
@@ -17,6 +23,13 @@ describe('the minimum of a full run', () => {
   it('is lower for a light run, but never zero', () => {
     const summary = { ...minimum, seeds: minimum.seeds / 4, rebalances: 0 };
     expect(shortOfMinimum(summary, { light: true })).toBe('rebalances 0 of 1');
+  });
+
+  it('names a profile in which no write took the fast path', () => {
+    const reports = profilesWithFastWrites.map((profile) => ({ profile, fastWrites: 1 }));
+    expect(shortOfFastWrites(reports)).toBeUndefined();
+    const without = reports.map((each) => ({ ...each, fastWrites: Number(each.profile !== 'members') }));
+    expect(shortOfFastWrites(without)).toBe('no fast write in members');
   });
 
   it('is within reach of the seeds of a full run', () => {

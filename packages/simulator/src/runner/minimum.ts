@@ -1,4 +1,5 @@
-import { profileNames } from '../plan/profiles.js';
+import { type ProfileName, profileNames } from '../plan/profiles.js';
+import type { SeedReport } from './run-seed.js';
 import type { Summary } from './summary.js';
 
 /** The least that a full run must cover to pass. `Summary` describes the fields. */
@@ -10,6 +11,9 @@ export const minimum = {
   locks: 800,
   commits: 5_000,
   mergedCommits: 200,
+  fastWrites: 10_000,
+  declinedProposals: 2_000,
+  repeatedProposals: 150,
   watchEvents: 18_000,
   watchMarks: 5_000,
   deletes: 17_000,
@@ -22,6 +26,25 @@ export const minimum = {
   faults: 2_300,
   faultKinds: 20,
 } as const;
+
+/**
+ * A client that knows one node, or holds no fresh version, asks for tickets. So these profiles must show that their faults and calls have
+ * met the rule *Fast path*.
+ */
+export const profilesWithFastWrites: readonly ProfileName[] = [
+  'crashes',
+  'clocks',
+  'disks',
+  'purging',
+  'members',
+  'updates-crashes',
+  'transactions-races',
+  'atomic-reads',
+  'cache',
+  'fast-path',
+  'fast-path-members',
+  'fast-path-races',
+];
 
 /** A full run has four seeds of each profile, and the past failures. */
 export const seedsOfFullRun = 4 * profileNames.length;
@@ -42,4 +65,14 @@ export function shortOfMinimum(
     .filter(({ least, seen }) => seen < least)
     .map(({ name, least, seen }) => `${name} ${seen} of ${least}`);
   return short.length === 0 ? undefined : short.join(', ');
+}
+
+/** Names the profiles in which no write took the fast path, although one must. Returns undefined if there is none. */
+export function shortOfFastWrites(
+  reports: readonly Pick<SeedReport, 'profile' | 'fastWrites'>[],
+): string | undefined {
+  const short = profilesWithFastWrites.filter(
+    (name) => !reports.some(({ profile, fastWrites }) => profile === name && fastWrites > 0),
+  );
+  return short.length === 0 ? undefined : `no fast write in ${short.join(', ')}`;
 }

@@ -36,7 +36,10 @@ export function checkExpiry(history: IndexedHistory, findings: Findings): void {
       const during = drifts.filter((drift) => overlaps(drift, put) || overlaps(drift, write));
       const toleranceMs = expiryToleranceMs + Math.max(0, ...during.map(({ errorMs }) => errorMs));
       if (write.beganMs <= put.endedMs + put.ttlMs + toleranceMs) continue;
-      findings.reportOperations(`reported as replaced after its expiry, lives for ${put.ttlMs} ms`, [put, write]);
+      findings.reportOperations(`reported as replaced after its expiry, lives for ${put.ttlMs} ms`, [
+        put,
+        write,
+      ]);
     }
   }
 }

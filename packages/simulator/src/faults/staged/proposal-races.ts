@@ -198,7 +198,10 @@ class Race {
 
   /** The answer to a put brings a version for the next one. */
   async reserve(): Promise<void> {
-    await this.#stage.probes.run([{ kind: 'put', key: 'reserving', level: 'linearizable' }], [this.#proposer]);
+    await this.#stage.probes.run(
+      [{ kind: 'put', key: 'reserving', level: 'linearizable' }],
+      [this.#proposer],
+    );
     // A read at ALL gives the home's time to every owner, so that each later version lies above the reserved one.
     await this.run(this.home, { kind: 'get', level: 'all' });
   }
@@ -295,7 +298,10 @@ class Race {
     await this.run(this.home, { kind: 'get' });
     for (const client of [this.#proposer, ...this.#boundClients.values()]) await client.close();
     await stage.sleep(2 * missedMs);
-    await stage.until(() => stage.members.every(({ isDoubtful, isServing }) => isServing && !isDoubtful), 5_000);
+    await stage.until(
+      () => stage.members.every(({ isDoubtful, isServing }) => isServing && !isDoubtful),
+      5_000,
+    );
   }
 
   async #runBy(client: SimulatedClient, move: Move): Promise<void> {

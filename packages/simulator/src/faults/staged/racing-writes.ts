@@ -62,18 +62,26 @@ function move(stage: Stage, client: SimulatedClient, keys: Keys): Promise<unknow
     return stage.probes.runAsOneCall(batch, client);
   }
   const key = stage.pick(stage.pick([plain, plain, mixed, serial])!)!;
-  const probe = stage.chance(0.6) ? { ...write, key, ttlMs: ttlMs() } : otherMove(stage, key, keys);
-  return stage.probes.run([probe], [client]);
+  const probes = stage.chance(0.6) ? [{ ...write, key, ttlMs: ttlMs() }] : otherMoves(stage, key, keys);
+  return stage.probes.run(probes, [client]);
 }
 
 /** Updates are rare, because a key takes no proposed version for a second after one. */
-function otherMove(stage: Stage, key: string, { plain, mixed, serial }: Keys): Probe {
-  if (plain.includes(key) || stage.chance(0.7)) return { kind: 'get', key, level: 'linearizable' };
-  if (mixed.includes(key)) return { kind: stage.pick(['put-if-version', 'touch', 'put-if-absent'] as const)!, key };
-  return stage.pick<Probe>([
-    { kind: 'commit', key, commit: { checks: [], written: [...new Set([key, stage.pick(serial)!])] } },
-    { kind: 'atomic-read', key, readKeys: serial, padding: 0 },
-    { kind: 'hold', key, readKeys: serial },
+function otherMoves(stage: Stage, key: string, { plain, mixed, serial }: Keys): Probe[] {
+  if (plain.includes(key) || stage.chance(0.7)) return [{ kind: 'get', key, level: 'linearizable' }];
+  if (mixed.includes(key))
+    return [{ kind: stage.pick(['put-if-version', 'touch', 'put-if-absent'] as const)!, key }];
+  const commitOf = (...written: string[]): Probe => ({
+    kind: 'commit',
+    key,
+    commit: { checks: [], written },
+  });
+  return stage.pick<Probe[]>([
+    [commitOf(key, `${key}-a`)],
+    // Commits on different keys that arrive together are merged.
+    [commitOf(key, `${key}-a`), commitOf(`${key}-b`, `${key}-c`), commitOf(`${key}-d`, `${key}-e`)],
+    [{ kind: 'atomic-read', key, readKeys: serial, padding: 0 }],
+    [{ kind: 'hold', key, readKeys: serial }],
   ])!;
 }
 
