@@ -61,7 +61,7 @@ export const fastPathBugs: readonly DeliberateBug[] = [
     checker: 'expiry',
     ...replacing({
       file: 'client/operations/fan-out/fast-path.js',
-      code: 'physicalMs(nodeTime) - physicalMs(timestamp)',
+      code: 'nodeMs - physicalMs(timestamp)',
       instead: '0',
     }),
   },
