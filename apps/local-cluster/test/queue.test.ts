@@ -76,5 +76,11 @@ it('a missing permission reaches the producer and the worker, and a reader can c
     expect(await promise).toMatchObject(denied);
     await worker.close();
   }
-  expect(await reader!.counts()).toMatchObject({ waiting: 1 });
+  expect(await writer!.add(4, { group: 'a' })).toBe(true);
+  expect(await reader!.counts()).toMatchObject({ waiting: 2 });
+  expect(await reader!.stats()).toMatchObject({ hasDueJobs: true });
+  expect([await Array.fromAsync(reader!.jobs(), ({ data }) => data), await reader!.get('a')]).toEqual([
+    [1, 4],
+    undefined,
+  ]);
 });

@@ -110,6 +110,21 @@ it.each([
   expect(windowsMs[0]).toBeLessThan(1.2 * rate.perMs);
 });
 
+it('gives each of thirty groups one turn under a slow rate, although the worker has a place for each', async () => {
+  const groups = await simulated(async (world) => {
+    const { queue } = processOf(world);
+    await queue.addMany(range(90).map((data) => ({ data, group: `${data % 30}` })));
+    const groups: unknown[] = [];
+    startWorkers(world, 1, (_, { group }) => groups.push(group), {
+      concurrency: 30,
+      rate: { max: 5, perMs: 1_000 },
+    });
+    await until(world, () => groups.length >= 30);
+    return groups;
+  });
+  expect(new Set(groups.slice(0, 30)).size).toBe(30);
+});
+
 it('makes all workers wait after a RateLimitError, which costs no attempt', async () => {
   const { startsMs, done } = await simulated(async (world) => {
     await processOf(world).queue.addMany([...jobsOf(15), ...jobsOf(15, { group: 'a' })]);

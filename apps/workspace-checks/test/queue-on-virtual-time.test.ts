@@ -164,3 +164,26 @@ it('runs each job of a backlog once on eight workers, although two of them are s
   });
   expect(started.toSorted((a, b) => a - b)).toEqual(range(300));
 });
+
+it('a lone ordered worker soon takes the job of a worker that has died just before it started', async () => {
+  const waitMs = await simulated(async (world) => {
+    const first = processOf(world);
+    // An idle worker reads again when the next ten seconds begin, so the job is added at their start.
+    await world.sleep(10_000 - (world.dateMs() % 10_000));
+    await first.queue.add(1);
+    await new Promise((resolve) => {
+      first.queue.work(() => new Promise(() => resolve(undefined)), {
+        leaseMs: 2_000,
+        onError: () => undefined,
+      });
+    });
+    world.partition(
+      [first.client],
+      world.nodes.map(({ id }) => id),
+    );
+    const diedMs = world.nowMs();
+    await new Promise((resolve) => void processOf(world).queue.work(resolve, { leaseMs: 2_000 }));
+    return world.nowMs() - diedMs;
+  });
+  expect(waitMs).toBeLessThan(7_000);
+});

@@ -97,7 +97,11 @@ export class Cursors {
     if (this.back < end) this.back = end;
     this.#front = this.back;
     this.#keysOfLastRead = new Set(keys);
-    if (firstFresh === -1) return { keys: keys.filter(request.isNew), isAtEnd, nextMs };
+    // Another worker may die with one of these jobs, and the sweep finds that job only once the cursor has passed it.
+    const unsettled = keys.find((key) => key > this.back);
+    const passMs = unsettled === undefined ? Infinity : timeOf(unsettled) + lateMsMax + 1;
+    if (firstFresh === -1)
+      return { keys: keys.filter(request.isNew), isAtEnd, nextMs: Math.min(nextMs, passMs) };
     return { keys: keys.slice(0, firstFresh).filter(request.isNew), isAtEnd, nextMs: 0 };
   }
 

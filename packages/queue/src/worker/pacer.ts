@@ -63,6 +63,10 @@ export class Pacer {
     this.#spacingMs = (perMs + slackFactor * this.#lateMs) / max;
   }
 
+  get instantsPerBlock(): number {
+    return Math.max(Math.floor(Math.max(blockMs, this.#leadMs) / this.#spacingMs), 1);
+  }
+
   /** Returns the store's time from which the next job may be claimed. It reserves instants, so call it only while a job waits. */
   nextClaimMs(): number {
     return this.#instant(this.#claims) - this.#leadMs;
@@ -114,8 +118,7 @@ export class Pacer {
   async #reserve(): Promise<void> {
     const { tables, pauses, report, wake } = this.#options;
     const { clock } = tables.ports;
-    const fitting = Math.floor(Math.max(blockMs, this.#leadMs) / this.#spacingMs);
-    const count = Math.max(Math.min(2 * (this.#startsSinceBlock + this.#claims), fitting), 1);
+    const count = Math.max(Math.min(2 * (this.#startsSinceBlock + this.#claims), this.instantsPerBlock), 1);
     const beganMs = clock.monotonicMs();
     [this.#isReserving, this.#startsSinceBlock] = [true, 0];
     try {

@@ -111,7 +111,7 @@ export class Scheduler {
    * Those lanes keep free places for themselves. Otherwise a lane with jobs in memory would always come first.
    */
   #nextByPriority(atMs: number, plain: Candidate | undefined): Lane | Candidate | undefined {
-    let places = this.#options.freeSlots();
+    let places = Math.min(this.#options.freeSlots(), this.#pacer?.instantsPerBlock ?? Infinity);
     for (const band of this.#lanes.bands) {
       const hasPlain = band.priority === 0 && plain !== undefined;
       const next = this.#nextInTurn(band, atMs, places, hasPlain ? this.#plainSinceMs : Infinity);

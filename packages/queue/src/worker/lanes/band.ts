@@ -19,7 +19,7 @@ export class Band {
   /** The lanes whose turn has come, and that are being read. */
   readonly reading = new Set<Lane>();
   readonly #timing: Timing;
-  /** The lanes that have just been read, and now get their turn. */
+  /** The lanes that have been read for their turn. They keep it, even if the rate makes them wait until their jobs are stale. */
   readonly #granted = new Set<Lane>();
   /** Each line has its lanes in the order of their arrival. */
   readonly #own = new Set<Lane>();
@@ -32,7 +32,7 @@ export class Band {
 
   /** Puts the lane at the end of its line, unless it waits there already, or has been granted its turn. */
   enqueue(lane: Lane, standing: Standing, atMs: number): void {
-    if (lane.line === this.#granted && lane.hasJob) return;
+    if (this.isGranted(lane)) return;
     const line = standing === 0 ? this.#own : this.#others.getOrInsertComputed(standing, () => new Set());
     if (lane.line === line) return;
     moveTo(lane, line);
