@@ -78,6 +78,30 @@ it('keeps the order of a group when its worker is cut off during a job', async (
   expect(started).toEqual([0, 1, 2, 2, 3, 4, 5]);
 });
 
+it('hands ordered groups over without a long wait while the workers are replaced again and again', async () => {
+  const started = await simulated(async (world) => {
+    await processOf(world).queue.addMany(range(200).map((data) => ({ data, group: `${data % 5}` })));
+    const started: number[] = [];
+    const start = () =>
+      startWorkers(world, 2, (data) => (started.push(data), world.sleep(20)), {
+        concurrency: 4,
+        groupConcurrency: 1,
+        leaseMs: 1e6,
+      });
+    let workers = start();
+    for (let round = 0; round < 6; round += 1) {
+      await world.sleep(150);
+      const old = workers;
+      workers = start();
+      await Promise.all(old.map((worker) => worker.close()));
+    }
+    await until(world, () => started.length === 200);
+    return started;
+  });
+  const byGroup = (numbers: number[]) => Object.groupBy(numbers, (data) => data % 5);
+  expect(byGroup(started)).toEqual(byGroup(range(200)));
+});
+
 it('keeps the slot of a job that runs for longer than its lease', async () => {
   const events = await simulated(async (world) => {
     await processOf(world).queue.addMany([

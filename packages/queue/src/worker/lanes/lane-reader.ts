@@ -42,6 +42,9 @@ const foundLengthMax = jobBytesMax;
 /** Reading only keys pays if each job of this worker would otherwise bring along this many bytes of the jobs of others. */
 const wastedLengthMin = 2_048;
 
+/** An ordered lane whose first job runs is read again after this time, if its slot is free. */
+const runningHeadMs = 250;
+
 export class LaneReader {
   /** The keys of the jobs that this worker has taken, and whose turns have not ended. */
   readonly running = new Set<string>();
@@ -116,11 +119,13 @@ export class LaneReader {
       const freeMs = this.#freeMsOf(job);
       if (own.has(job.key)) continue;
       if (freeMs > nowMs) {
-        nextMs = Math.min(nextMs, freeMs);
+        const isRunning = stateOf(job.value).holder !== '';
+        // The end of an ordered job frees the next one, which may be long before the end of its lease.
+        nextMs = Math.min(nextMs, freeMs, isOrdered && isRunning ? nowMs + runningHeadMs : Infinity);
         isBlocked = timeOf(job.key) > nowMs || (isOrdered && holdsBackLane(job));
         if (isBlocked) break;
         held += 1;
-        if (stateOf(job.value).holder !== '') runningElsewhere += 1;
+        if (isRunning) runningElsewhere += 1;
         continue;
       }
       // A range is no snapshot, so a fresh job and those behind it wait for a read that begins after it was stored.

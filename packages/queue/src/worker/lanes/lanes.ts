@@ -208,8 +208,7 @@ export class Lanes {
       const atMs = this.#monotonicMs();
       for (const [slot, { group, sinceMs }] of this.#idleSlots) {
         if (atMs - sinceMs < lingerMs) break;
-        // Another worker would find the job still held, and would put its lane off until the end of the lease.
-        if (group.lanes.every(({ ending }) => ending === undefined)) this.#release(group, slot);
+        this.#release(group, slot);
       }
       for (const [lane, readAtMs] of this.#openLanes) {
         if (atMs - readAtMs < staleMs) break;
