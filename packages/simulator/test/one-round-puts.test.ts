@@ -113,6 +113,41 @@ describe('a default write', () => {
       expect(await other.get('key')).toBe('later');
     }));
 
+  it('takes only two round trips from afar if it is declined', () =>
+    play(async ({ kv, other, cluster, sleep, timed, paths }) => {
+      await sleep(100);
+      await other.put('warm', '');
+      await other.put('key', 'earlier');
+      for (const link of cluster.links) link.slowMs = cluster.isBetweenNodes(link) ? 0 : 10;
+      const taken = await paths(async () => expect(await timed(() => kv.put('key', ''))).toBeLessThan(50));
+      expect(taken).toEqual({ fast: 0, declined: 1 });
+    }));
+
+  it("overwrites its own client's write at one, which most replicas still lack", () =>
+    play(async ({ cluster, sleep }) => {
+      for (const number of range(4)) {
+        const [kv, key] = [cluster.connect('near', {}), `key/${number}`];
+        for (const turn of range(3)) await kv.put(`warm/${turn}`, '');
+        await kv.put(key, 'earlier', { consistency: 'one' });
+        await kv.delete(key);
+        await sleep(50);
+        expect(await kv.get(key, { consistency: 'all' })).toBeUndefined();
+      }
+    }));
+
+  it('is counted once, even if it is declined', () =>
+    play(async ({ kv, other, cluster }) => {
+      const puts = async () => {
+        const vitals = await Promise.all(cluster.machines.map(({ host }) => kv.vitals(host)));
+        const calls = vitals.flatMap(({ operations }) => operations).filter(({ name }) => name === 'put');
+        return calls.flatMap(({ latencies }) => latencies).reduce((sum, count) => sum + count, 0);
+      };
+      await other.increment('key');
+      const before = await puts();
+      await kv.put('key', 'sent as an update');
+      expect(await puts()).toBe(before);
+    }));
+
   it('is sent as an update at once if its key has just had one', () =>
     play(async ({ kv, other, cluster, paths }) => {
       const tickets = () => cluster.machines.map(({ node }) => node!.coordinator.counters().reservations);

@@ -119,7 +119,7 @@ test.each(bugs.map(([name, violation, start, oldNodes]) => ({ name, violation, s
   async ({ violation, start, oldNodes }) => {
     // Any change of timing decides anew which seeds have the race that a bug needs.
     const violations: string[] = [];
-    for (let seed = 1; seed <= 20 && violations.length === 0; seed += 1)
+    for (let seed = 1; seed <= 20 && !violations.some((text) => violation.test(text)); seed += 1)
       violations.push(...(await runOrder(seed, { isHealthy: true, oldNodes, start })).violations);
 
     expect(violations).toContainEqual(expect.stringMatching(violation));

@@ -31,10 +31,9 @@ export class TimestampBounds {
    */
   readonly #abandoned = new Map<string, Timestamp>();
   /**
-   * The highest upper bound that was dropped. Every server's clock has passed it, but a version reserved earlier may lie below
-   * it.
+   * No reserved version up to this timestamp is used. It is the highest upper bound that was dropped, or the version of a write at ONE.
    */
-  #forgotten = 0;
+  #reservedFloor = 0;
   /** The reserved versions, in ascending order. */
   readonly #reserved: { readonly version: Version; readonly untilMs: number }[] = [];
 
@@ -152,12 +151,17 @@ export class TimestampBounds {
     if (reserved.length > reservedVersionsMax) reserved.shift();
   }
 
+  /** Makes later writes use no reserved version up to this timestamp. */
+  dropReservedUpTo(timestamp: number): void {
+    this.#reservedFloor = Math.max(this.#reservedFloor, timestamp);
+  }
+
   /**
    * Takes the highest reserved version, which is the least likely to be below another client's recent write. Returns `undefined`
    * if none lies above the key's lower bound.
    */
   takeReserved(key: Uint8Array, nowMs: number): Version | undefined {
-    const above = Math.max(this.lower(key, nowMs), this.#forgotten);
+    const above = Math.max(this.lower(key, nowMs), this.#reservedFloor);
     for (;;) {
       const greatest = this.#reserved.at(-1);
       if (greatest === undefined || greatest.version.timestamp <= above) return undefined;
@@ -170,7 +174,8 @@ export class TimestampBounds {
     for (const [name, upper] of this.#abandoned) {
       if (plusMs(upper, boundKeptMs) >= now) return;
       this.#abandoned.delete(name);
-      this.#forgotten = Math.max(this.#forgotten, upper);
+      // Every server's clock has passed this bound, but a version that was reserved earlier may lie below it.
+      this.dropReservedUpTo(upper);
     }
   }
 }
