@@ -166,6 +166,21 @@ describe('a default write', () => {
     }));
 });
 
+it.each([
+  { clients: 8, coordinators: 1 },
+  { clients: 24, coordinators: 3 },
+])('the lone puts of $clients clients go to $coordinators of three nodes', ({ clients, coordinators }) =>
+  play(async ({ cluster }) => {
+    const all = range(clients).map(() => cluster.connect('near', {}));
+    const putEach = () => Promise.all(all.map((kv, number) => kv.put(`key/${number}`, '')));
+    const counts = () => cluster.machines.map(({ node }) => node!.coordinator.counters().fastWrites);
+    for (const _ of range(4)) await putEach();
+    const before = counts();
+    await putEach();
+    expect(counts().filter((count, index) => count > before[index]!)).toHaveLength(coordinators);
+  }),
+);
+
 describe.each(['lan', 'regions'] as const)('with a version that is most of a second old (%s)', (name) => {
   const layout = layouts[name];
 
