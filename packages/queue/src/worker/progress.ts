@@ -14,9 +14,8 @@ export class Progress {
   readonly #key: string;
   readonly #report: (error: unknown) => void;
   #text: string | undefined;
-  #lastWrite: Promise<void> | undefined;
+  #lastWrite = Promise.resolve();
   #isWaiting = false;
-  #isClosed = false;
 
   constructor(tables: Tables, key: string, report: (error: unknown) => void) {
     this.#tables = tables;
@@ -30,28 +29,27 @@ export class Progress {
     } catch (error) {
       return refusal(error as Error, this.#tables.ports.timers, this.#report);
     }
-    if (!this.#isClosed) this.#writeSoon();
-    return this.#lastWrite ?? Promise.resolve();
+    return this.#writeSoon();
   }
 
-  /** Deletes the progress, and ignores later values. */
-  async close(): Promise<void> {
-    this.#isClosed = true;
-    if (this.#lastWrite !== undefined) this.#writeSoon();
-    await this.#lastWrite;
+  delete(): Promise<void> {
+    this.#text = undefined;
+    return this.#writeSoon();
   }
 
-  #writeSoon(): void {
-    if (this.#isWaiting) return;
-    this.#isWaiting = true;
-    this.#lastWrite = this.#writeAfter(this.#lastWrite).catch(this.#report);
+  #writeSoon(): Promise<void> {
+    if (!this.#isWaiting) {
+      this.#isWaiting = true;
+      this.#lastWrite = this.#writeAfter(this.#lastWrite).catch(this.#report);
+    }
+    return this.#lastWrite;
   }
 
-  async #writeAfter(previous: Promise<void> | undefined): Promise<void> {
+  async #writeAfter(previous: Promise<void>): Promise<void> {
     const { progress, options } = this.#tables;
     await previous;
     this.#isWaiting = false;
-    if (this.#isClosed || this.#text === undefined) await progress.delete(this.#key, options.write);
+    if (this.#text === undefined) await progress.delete(this.#key, options.write);
     else await progress.put(this.#key, this.#text, { ttlMs: keptMs, ...options.write });
   }
 }

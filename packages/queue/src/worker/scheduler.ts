@@ -171,10 +171,11 @@ export class Scheduler {
       job: turn.job,
       slot: turn.slot,
       isOrdered: turn.isOrdered,
-      mayStart: async () => {
-        const isAllowed = (await turn.mayStart()) && (pacer === undefined || (await pacer.waitForInstant()));
-        endClaim?.();
-        return isAllowed && this.#signals.closedUntilMs <= this.#options.tables.time.nowMs();
+      mayStart: () => {
+        const isNext = turn.mayStart();
+        return isNext === true && pacer === undefined
+          ? this.#isOpen()
+          : this.#waitForStart(isNext).finally(endClaim);
       },
       freeSlot: () => turn.freeSlot(),
       leave: (outcome) => {
@@ -182,6 +183,14 @@ export class Scheduler {
         turn.leave(outcome);
       },
     };
+  }
+
+  async #waitForStart(isNext: boolean | Promise<boolean>): Promise<boolean> {
+    return (await isNext) && (await this.#pacer?.waitForInstant()) !== false && this.#isOpen();
+  }
+
+  #isOpen(): boolean {
+    return this.#signals.closedUntilMs <= this.#options.tables.time.nowMs();
   }
 
   #mustWait(delayMs: number): boolean {
