@@ -44,6 +44,7 @@ export const longTests = [
   'apps/redis/test/overload.test.ts',
   'apps/workspace-checks/test/large-import.test.ts',
   'apps/workspace-checks/test/large-values-in-adapters.test.ts',
+  'apps/workspace-checks/test/queue-commands.test.ts',
   'apps/workspace-checks/test/queue-healthy-jobs.test.ts',
   'apps/workspace-checks/test/queue-in-a-cluster.test.ts',
   'packages/ring/src/claim-groups.test.ts',

@@ -244,3 +244,26 @@ it('kv status --watch goes on while a node is down, and ends well with Ctrl-C', 
     ['serving', 'no answer', 'no answer'],
   ]);
 });
+
+describe('the job queues in kv doctor', () => {
+  /** Runs the doctor with a client that answers `usage` in this way, and cannot list keys. */
+  function runWith(usage: () => Promise<unknown>) {
+    const store = clusterWith({});
+    const namespace = () => ({ prefix: 'queue:' });
+    const connect: FakeStore['connect'] = (...given) =>
+      Object.assign(store.connect(...given), { usage, namespace });
+    return runCli(store, ['doctor', '--endpoints', 'a:1', '--timeout-ms', '1'], { io: { connect } });
+  }
+
+  it('lists no keys of a cluster without queues, because that would make the nodes sort them', async () => {
+    const { stdout } = await runWith(() => Promise.resolve({ total: { keys: 0 } }));
+    expect(stdout).toContain('nothing is wrong');
+  });
+
+  it('gives up after --timeout-ms, and says that not all queues were checked', async () => {
+    expect(await runWith(() => new Promise(() => undefined))).toMatchObject({
+      code: 0,
+      stdout: expect.stringContaining('not all job queues were checked: that takes more than 1 ms'),
+    });
+  });
+});

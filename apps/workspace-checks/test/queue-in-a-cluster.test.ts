@@ -1,44 +1,9 @@
-/** The job queue and `kv queue` on a test cluster: schedules, full nodes, eviction and restores. */
-import { PassThrough, Readable } from 'node:stream';
-import { text } from 'node:stream/consumers';
-
-import { afterEach, expect, it } from '@jest/globals';
-import { run, systemIo } from '@kv/cli';
+/** The job queue on a test cluster: schedules, full nodes, eviction and restores. */
+import { expect, it } from '@jest/globals';
 import type { KvError } from '@kv/client';
-import { Queue, type QueueStore } from '@kv/queue';
-import { testCluster, type TestCluster } from '@kv/simulator';
+import type { Queue, QueueStore } from '@kv/queue';
 
-const clusters: TestCluster[] = [];
-afterEach(() => Promise.all(clusters.splice(0).map((cluster) => cluster.stop())));
-
-async function start(options: Parameters<typeof testCluster>[0] = {}) {
-  const cluster = await testCluster({ ...options, time: 'ticking' });
-  clusters.push(cluster);
-  const { clock, timers } = cluster;
-  const queueOf = <Data>(store: QueueStore = cluster.client(), name = 'mail') =>
-    new Queue<Data>(store, name, { clock, timers });
-  async function until(isReached: () => unknown) {
-    while (!(await isReached())) await new Promise<void>((resolve) => timers.after(10, resolve));
-  }
-  async function kv(line: string, input = '') {
-    const [stdout, stderr] = [new PassThrough(), new PassThrough()];
-    const texts = Promise.all([text(stdout), text(stderr)]);
-    const code = await run(line.split(' '), {
-      ...systemIo(new AbortController().signal),
-      env: {},
-      stdin: () => Readable.from([Buffer.from(input)]),
-      stdout,
-      stderr,
-      connect: (_, options) => cluster.client(options),
-    });
-    for (const stream of [stdout, stderr]) stream.end();
-    const [out, err] = await texts;
-    return { code, stdout: out, stderr: err };
-  }
-  return { cluster, queueOf, until, kv };
-}
-
-const quiet = { onError: () => undefined };
+import { quiet, start } from './queue-cluster.js';
 
 it('fires a repeating job once among three processes, once for missed times, and no more after cancel', async () => {
   const { cluster, queueOf, until } = await start();
@@ -242,51 +207,4 @@ it('restores each job of a busy queue either unfinished, or finished with its ef
   work(target.queueOf<number>(restored));
   await target.until(async () => (await count('queue:mail:job:')) === 0);
   expect(await Array.fromAsync(restored.values({ prefix: 'effect:' }))).toEqual(numbers.map(() => 'x'));
-});
-
-it('kv queue lists the queues, and shows and retries dead jobs', async () => {
-  const { cluster, queueOf, until, kv } = await start();
-  expect((await kv('queue')).stdout).toBe('No queue has jobs or workers.\n');
-  const client = cluster.client();
-  await client.put('queue:length', '7');
-  await queueOf(client.namespace('tenant', 7), 'own').add(0);
-  await queueOf(client, 'mail-later').addMany([0, 1, 2].map((data) => ({ data, delayMs: 60_000 })));
-  const queue = queueOf(client);
-  await queue.addMany(['a', 'b'].map((id) => ({ data: { to: 'ada' }, id })));
-  const worker = queue.work(() => Promise.reject(new Error('no \u001b[2J route')), { ...quiet, attempts: 1 });
-  await until(async () => (await queue.counts()).dead === 2);
-  await worker.close();
-
-  expect((await kv('queue --limit 3')).stdout.split('\n').map((line) => line.split(/ {2,}/))).toEqual([
-    ['QUEUE', 'WAITING', 'RUNNING', 'DELAYED', 'DEAD', 'WORKERS', 'OLDEST WAITING'],
-    ['mail-later', '0', '0', '3+', '0', '0', '-'],
-    ['mail', '0', '0', '0', '2', '0', '-'],
-    [''],
-  ]);
-  expect(JSON.parse((await kv('queue --namespace tenant:7 own --json')).stdout)).toMatchObject([
-    { name: 'own', waiting: 1 },
-  ]);
-  const [key, id, , ...rest] = (await kv('queue dead mail')).stdout.split('\n')[0]!.split('\t');
-  expect([id, ...rest]).toEqual(['a', '1 attempt', 'Error: no \\x1b[2J route', '{"to":"ada"}']);
-  expect(await kv(`queue retry mail ${key!}`)).toMatchObject({ code: 0, stdout: 'retried 1 job\n' });
-  expect(await kv(`queue retry mail ${key!}`)).toMatchObject({
-    code: 1,
-    stderr: expect.stringContaining('no such'),
-  });
-  expect((await kv('queue dead mial')).stderr).toContain('no queue named mial');
-  expect(await kv('queue retry mail')).toMatchObject({ code: 2 });
-  expect(await kv('queue retry mail --all')).toMatchObject({ code: 0, stdout: 'retried 1 job\n' });
-  await until(async () => (await queue.counts()).waiting === 2);
-  expect(await queue.counts()).toMatchObject({ delayed: 0, dead: 0 });
-});
-
-it('kv queue fails on a word that is neither a command nor a queue with keys', async () => {
-  const { queueOf, kv } = await start();
-  await queueOf().add(0);
-  const refusal = { code: 2, stdout: '', stderr: expect.stringContaining('pause is neither a command') };
-  expect(await kv('queue pause mail')).toMatchObject(refusal);
-  expect(await kv('queue mail pause')).toMatchObject(refusal);
-  expect(await kv('queue mai')).toMatchObject({ code: 2 });
-  for (const line of ['queue mail', 'queue list empty', 'queue --namespace a list empty', 'queue dead empty'])
-    expect([line, (await kv(line)).code]).toEqual([line, 0]);
 });

@@ -16,6 +16,8 @@ export interface DiagnosisPorts {
   readonly endpoints: readonly string[];
   /** Without this port, the largest prefixes are not named when memory is short. */
   readonly usage?: (() => Promise<UsageResponse> | undefined) | undefined;
+  /** Returns the findings of the job queues. It is called only if most members answer. */
+  readonly queues?: (() => Promise<readonly Finding[]>) | undefined;
   readonly nowMs: () => number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -56,10 +58,12 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
   const isShort = ports.usage !== undefined && nodes.some(({ status }) => isShortOfMemory(status));
   // The other findings hold without it, and the user may have no right to read.
   const usage = isShort ? await ports.usage()?.catch(() => undefined) : undefined;
+  const queues = nodes.length > silent.length ? await ports.queues?.() : undefined;
   return [
     ...examined.filter((node) => !isMember(node)).map((node) => strangerFinding(cluster, node)),
     ...findingsOf(cluster, nodes, silent),
     ...(usage === undefined ? [] : largestPrefixFindings(usage)),
+    ...(queues ?? []),
   ].sort((a, b) => a.severity.localeCompare(b.severity));
 }
 

@@ -3,20 +3,25 @@ import type { Command } from 'commander';
 
 import type { Act } from '../command.js';
 import { exitCodes } from '../exit-code.js';
+import { namespaceOption, type NamespaceOptions } from '../queue/queue-store.js';
 import { shown } from '../terminal/format.js';
+import { queueFindings } from './queue-findings.js';
 
 export function addDoctorCommand(program: Command, act: Act): void {
   program
     .command('doctor')
     .description(
-      'check every node, and print what is wrong and what to do; exit code 3 if there is a problem',
+      'check every node and job queue, and print what is wrong and what to do; exit code 3 if there is a problem',
     )
+    .option(...namespaceOption)
     .action(
-      act<object>(async ({ client, io, out, global, signal }) => {
+      act<NamespaceOptions>(async (context) => {
+        const { client, io, out, global, signal } = context;
         const usage = () => client.usage?.({ signal });
         const findings = await diagnose({
           client,
           usage,
+          queues: () => queueFindings(context),
           endpoints: global.endpoints,
           nowMs: io.nowMs,
           signal,

@@ -5,7 +5,7 @@ import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
 import { lossProfiles, oldCopies } from './loss-profiles.js';
 import type { Profile } from './profile.js';
-import { queueProfiles } from './queue-profiles.js';
+import { groupProfiles, queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
 import { transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
@@ -484,6 +484,7 @@ export const profiles = {
   ...queueProfiles,
   'old-copies': { ...harmedCopies, ...oldCopies },
   'cache-absence': cacheAbsence,
+  ...groupProfiles,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

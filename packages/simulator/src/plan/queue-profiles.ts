@@ -1,3 +1,4 @@
+import { ledgerPrefix } from './plan.js';
 import type { Profile } from './profile.js';
 
 const working = {
@@ -25,5 +26,23 @@ export const queueProfiles = {
     queue: { hasSteadyClocks: false },
     faults: { clock: 3, 'machine-sleep': 3, staged: 0 },
     nodes: [3],
+  },
+} as const satisfies Record<string, Profile>;
+
+export const queueQuotaBytes = 60_000;
+
+const calm = { ...working, faults: {}, isAvailable: true, nodes: [3] } as const;
+const grouped = { hasGroups: true, hasSteadyClocks: true } as const;
+
+/** The same for jobs with groups, priorities, a rate, pauses, cancels and results. */
+export const groupProfiles = {
+  'queue-groups': { ...queueProfiles.queue, queue: grouped },
+  'queue-groups-clocks': { ...queueProfiles['queue-clocks'], queue: { ...grouped, hasSteadyClocks: false } },
+  /** Only the workers are harmed. */
+  'queue-calm': { ...calm, queue: { ...grouped, isCalm: true } },
+  'queue-full': {
+    ...calm,
+    queue: { ...grouped, fillsQuota: true },
+    quotas: { [`${ledgerPrefix}queue:`]: queueQuotaBytes },
   },
 } as const satisfies Record<string, Profile>;

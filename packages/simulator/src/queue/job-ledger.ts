@@ -10,10 +10,12 @@ export interface JobRecord {
   readonly number: number;
   /** A job of the kind `order` is added in the transaction that stores its order. One with an `id` is added twice. */
   readonly kind: 'plain' | 'id' | 'order' | 'bulk';
-  /** Whether the handler appends to the job's effect with `complete`. */
+  /** Whether the handler increments the job's effect with `complete`. */
   readonly hasEffect: boolean;
   readonly runs: RunRecord[];
   outcome: Outcome | 'ok';
+  /** A cancel that has not removed the job stays `planned`. */
+  cancel?: 'planned' | 'unknown' | 'done';
 }
 
 export interface RunRecord {
@@ -25,10 +27,19 @@ export interface RunRecord {
 }
 
 /** A worker that thaws needs a moment to notice that its lease is lost. */
-const thawMs = 500;
+export const thawMs = 500;
 
 export const effectKeyOf = (number: number): string => `shop:effect:${number}`;
 export const orderKeyOf = (number: number): string => `shop:order:${number}`;
+
+/** Returns whether a job is done, or may have been cancelled. */
+export function isSettled(
+  { number, hasEffect, runs, cancel }: JobRecord,
+  stored: ReadonlyMap<string, string>,
+): boolean {
+  if (cancel === 'done' || cancel === 'unknown') return true;
+  return hasEffect ? stored.has(effectKeyOf(number)) : runs.some(({ state }) => state === 'done');
+}
 
 export class JobLedger {
   readonly jobs: JobRecord[] = [];
@@ -59,7 +70,7 @@ export class JobLedger {
       run.signal?.aborted === false &&
       !run.process.hasStoppedSince(run.state === 'running' ? atMs - thawMs : run.atMs);
     if (this.#hasSteadyClocks && job.runs.some(holdsOn))
-      this.#object(
+      this.object(
         'job-leases',
         job,
         'runs again, although an earlier run has neither failed nor lost its lease',
@@ -72,14 +83,15 @@ export class JobLedger {
   /** @param stored has the effects and the orders, after the queue has drained. */
   judge(stored: ReadonlyMap<string, string>): void {
     for (const job of this.jobs) {
-      const { number, kind, hasEffect, outcome, runs } = job;
-      const effects = stored.get(effectKeyOf(number))?.length ?? 0;
+      const { number, kind, outcome, runs } = job;
+      const effects = Number(stored.get(effectKeyOf(number)) ?? 0);
       const mayExist = kind === 'order' ? stored.has(orderKeyOf(number)) : outcome !== 'not-applied';
       const exists = mayExist && (kind === 'order' || outcome === 'ok' || runs.length > 0);
-      const isDone = hasEffect ? effects > 0 : runs.some(({ state }) => state === 'done');
-      if (!mayExist && runs.length > 0) this.#object('jobs-kept', job, 'has run, although it was not added');
-      if (exists && !isDone) this.#object('jobs-kept', job, 'is lost');
-      if (effects > 1) this.#object('job-effects', job, `has taken effect ${effects} times`);
+      if (!mayExist && runs.length > 0) this.object('jobs-kept', job, 'has run, although it was not added');
+      if (exists && !isSettled(job, stored)) this.object('jobs-kept', job, 'is lost');
+      if (effects > 1) this.object('job-effects', job, `has taken effect ${effects} times`);
+      if (effects > 0 && job.cancel === 'done')
+        this.object('job-effects', job, 'has taken effect, although it was cancelled');
     }
   }
 
@@ -90,10 +102,10 @@ export class JobLedger {
       (job, index) => index > 0 && job.runs[0]!.atMs < started[index - 1]!.runs[0]!.atMs,
     );
     if (this.#hasSteadyClocks && early !== undefined)
-      this.#object('job-order', early, 'has started before the job that its producer had added before it');
+      this.object('job-order', early, 'has started before the job that its producer had added before it');
   }
 
-  #object(checker: RunCheckerName, { number, kind, outcome }: JobRecord, text: string): void {
+  object(checker: RunCheckerName, { number, kind, outcome }: JobRecord, text: string): void {
     this.#evidence.object(checker, undefined, `job ${number} (${kind}, added ${outcome}) ${text}`);
   }
 }

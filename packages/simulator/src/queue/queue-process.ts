@@ -48,9 +48,17 @@ export class QueueProcess {
     return !this.#process.isAlive || this.#process.pausedUntilMs > ms;
   }
 
-  /** Resolves after a delay, but not while the process is frozen. */
-  sleep(delayMs: number): Promise<void> {
-    return new Promise((resolve) => this.#timers.after(delayMs, resolve));
+  /** Resolves after a delay, but not while the process is frozen. It also resolves when the signal aborts. */
+  sleep(delayMs: number, signal?: AbortSignal): Promise<void> {
+    return new Promise((resolve) => {
+      this.#timers.after(delayMs, resolve);
+      signal?.addEventListener('abort', () => resolve());
+    });
+  }
+
+  /** Returns the effects of the jobs, and their orders. */
+  async readShop(): Promise<Map<string, string>> {
+    return new Map(await Array.fromAsync(this.store.entries({ prefix: 'shop:' })));
   }
 
   freeze(forMs: number): void {

@@ -35,7 +35,12 @@ export type RunCheckerName =
  * - `jobs-kept`: every job that was added is done in the end, and no other runs
  * - `job-effects`: the writes of `complete` take effect once for each job and each id
  * - `job-leases`: a job runs again only after an error or a lost lease
- * - `job-order`: a lone worker starts the jobs of one producer in their order
+ * - `job-order`: a lone worker, and a group with a concurrency of 1, start the jobs of one producer in their order
+ * - `job-groups`: no more jobs of a group run at once than `groupConcurrency` allows
+ * - `job-rate`: all workers together keep the rate
+ * - `job-turns`: higher priorities go first, and the groups of one priority take turns
+ * - `job-stops`: a pause, a `RateLimitError` and a cancel take effect within a second
+ * - `job-results`: `get` and `result` tell how a job has ended
  * - `stamps`: no two updates write different records of a key under one stamp
  * - `overload`: a burst slows the cluster down, and breaks nothing
  * - `contention`: without faults, no operation takes more than a second while up to eight others race it on its key
@@ -63,6 +68,11 @@ export type EvidenceCheckerName =
   | 'job-effects'
   | 'job-leases'
   | 'job-order'
+  | 'job-groups'
+  | 'job-rate'
+  | 'job-turns'
+  | 'job-stops'
+  | 'job-results'
   | 'stamps'
   | 'overload'
   | 'contention'

@@ -1,0 +1,167 @@
+/** Judges the promises of groups, rates, pauses, cancels and results, on top of those that hold for every job. */
+import type { PlannedQueue } from '../plan/plan.js';
+import { isSettled, JobLedger, type JobRecord, type RunRecord, thawMs } from './job-ledger.js';
+import type { QueuesRun } from './queue-fleet.js';
+import type { QueueProcess } from './queue-process.js';
+
+interface JobPlan extends Pick<JobRecord, 'kind' | 'hasEffect'> {
+  readonly group: string | undefined;
+  readonly priority: number;
+  readonly delayMs: number;
+  /** The job dies in the first attempt that gets far enough, and `onDead` writes its effect. */
+  readonly isDoomed: boolean;
+}
+
+export interface GroupedJob extends JobRecord, JobPlan {
+  /** How the producer's call of `result` has ended. It has `failed` with an error of the store. */
+  awaited?: { readonly result: unknown } | 'rejected' | 'failed';
+  cancelledAtMs?: number;
+}
+
+interface Span {
+  readonly fromMs: number;
+  untilMs: number;
+}
+
+export const rate = { max: 8, perMs: 1_000 };
+
+/** While the nodes are healthy, every worker has heard of a pause, a limit or a cancel after this time. */
+const noticeMs = 700;
+
+export const resultOf = ({ number }: JobRecord): string => `result ${number}`;
+
+export function concurrencyOf(group: string): number {
+  return group === 'pair' ? 2 : 1;
+}
+
+export class GroupLedger {
+  readonly jobs: GroupedJob[] = [];
+  readonly #ledger: JobLedger;
+  readonly #world: QueuesRun['world'];
+  readonly #planned: PlannedQueue & { readonly hasRate: boolean };
+  /** The handlers that have not yet reached their last step. */
+  readonly #working = new Map<RunRecord, GroupedJob>();
+  readonly #startsMs: number[] = [];
+  readonly #pauses: Span[] = [];
+  readonly #resumes: Span[] = [];
+  readonly #limits: (Span & { readonly process: QueueProcess })[] = [];
+
+  constructor(run: QueuesRun, planned: PlannedQueue & { readonly hasRate: boolean }) {
+    this.#ledger = new JobLedger(run, planned.hasSteadyClocks);
+    this.#world = run.world;
+    this.#planned = planned;
+  }
+
+  add(plan: JobPlan): GroupedJob {
+    const job = Object.assign(this.#ledger.add(plan.kind, plan.hasEffect), plan);
+    this.jobs.push(job);
+    return job;
+  }
+
+  begin(job: GroupedJob, process: QueueProcess, signal: AbortSignal): RunRecord {
+    const { hasSteadyClocks, isCalm, hasRate } = this.#planned;
+    const run = this.#ledger.begin(job, process, signal);
+    this.#working.set(run, job);
+    this.#startsMs.push(run.atMs);
+    if (hasSteadyClocks && hasRate) this.#judgeRate(job, run);
+    // A worker that has just thawed may act on what it knew before.
+    if (process.hasStoppedSince(run.atMs - thawMs)) return run;
+    if (hasSteadyClocks) this.#judgeGroup(job, run);
+    if (isCalm === true) this.#judgeStop(job, run);
+    return run;
+  }
+
+  /** Notes that a handler has reached its last step, after which its job may end at any moment. */
+  endWork(job: GroupedJob, run: RunRecord): void {
+    this.#working.delete(run);
+    const { cancelledAtMs = Infinity } = job;
+    const isLate = this.#world.nowMs > cancelledAtMs + noticeMs;
+    if (this.#planned.isCalm === true && isLate && !run.process.hasStoppedSince(cancelledAtMs - thawMs))
+      this.#ledger.object('job-stops', job, `has run for over ${noticeMs} ms after it was cancelled`);
+  }
+
+  cancelled(job: GroupedJob): void {
+    job.cancel = 'done';
+    job.cancelledAtMs = this.#world.nowMs;
+  }
+
+  /** Notes that the queue is paused until the promise settles. */
+  paused(pause: Promise<void>): Promise<void> {
+    return this.#during(this.#pauses, pause);
+  }
+
+  resuming<Result>(call: Promise<Result>): Promise<Result> {
+    return this.#during(this.#resumes, call);
+  }
+
+  /** Notes a `RateLimitError`, and returns its delay. */
+  limit(process: QueueProcess, delayMs: number): number {
+    this.#limits.push({ process, fromMs: this.#world.nowMs, untilMs: this.#world.nowMs + delayMs });
+    return delayMs;
+  }
+
+  /** Returns whether every job has run to its end. The end of a doomed job may need room, so only its run counts. */
+  hasDrained(effects: ReadonlyMap<string, string>): boolean {
+    return this.jobs.every(
+      (job) => job.outcome !== 'ok' || (job.isDoomed && job.runs.length > 0) || isSettled(job, effects),
+    );
+  }
+
+  /** Compares what `get` and `result` have said of a job with an id, after the queue has drained. */
+  judgeEnd(job: GroupedJob, status: { readonly state: string; readonly result?: unknown } | undefined): void {
+    if (job.cancel === 'unknown') return;
+    const state = job.cancel === 'done' ? undefined : job.isDoomed ? 'dead' : 'done';
+    const result = state === 'done' ? resultOf(job) : undefined;
+    const object = (text: string): void => this.#ledger.object('job-results', job, text);
+    if (status?.state !== state || status?.result !== result)
+      object(`should be ${state ?? 'gone'}, but get says ${JSON.stringify(status)}`);
+    const { awaited } = job;
+    if (awaited === 'failed' && this.#planned.isCalm !== true) return;
+    if (awaited === undefined) object('has ended, but result still waits');
+    else if (typeof awaited === 'object' ? state !== 'done' || awaited.result !== result : state === 'done')
+      object(`should be ${state ?? 'gone'}, but result has given ${JSON.stringify(awaited)}`);
+  }
+
+  judge(stored: ReadonlyMap<string, string>): void {
+    this.#ledger.judge(stored);
+  }
+
+  #judgeRate(job: GroupedJob, { atMs }: RunRecord): void {
+    const spanMs = atMs - (this.#startsMs.at(-1 - rate.max) ?? -Infinity);
+    if (spanMs < rate.perMs)
+      this.#ledger.object('job-rate', job, `is the last of ${rate.max + 1} starts within ${spanMs} ms`);
+  }
+
+  #judgeGroup(job: GroupedJob, { atMs }: RunRecord): void {
+    const { group, priority, number } = job;
+    if (group === undefined || job.cancel === 'done') return;
+    const running = [...this.#working].filter(
+      ([{ signal, process }, other]) =>
+        other.group === group && signal?.aborted === false && !process.hasStoppedSince(atMs - thawMs),
+    );
+    if (running.length > concurrencyOf(group))
+      this.#ledger.object('job-groups', job, `is one of ${running.length} jobs that run in ${group}`);
+    if (concurrencyOf(group) > 1 || job.outcome !== 'ok' || job.delayMs > 0) return;
+    const later = this.jobs
+      .slice(number + 1)
+      .find((other) => other.group === group && other.priority === priority && other.runs.length > 0);
+    if (later !== undefined)
+      this.#ledger.object('job-order', job, `starts in ${group} after the later job ${later.number}`);
+  }
+
+  #judgeStop(job: GroupedJob, { atMs }: RunRecord): void {
+    const covers = ({ fromMs, untilMs }: Span): boolean => atMs > fromMs + noticeMs && atMs < untilMs;
+    if (this.#pauses.some(covers)) this.#ledger.object('job-stops', job, 'starts while the queue is paused');
+    // A resume ends a limit too, and a worker that dies or freezes may not have stored its limit.
+    const holds = ({ fromMs, process }: Span & { readonly process: QueueProcess }): boolean =>
+      !process.hasStoppedSince(fromMs) && !this.#resumes.some(({ untilMs }) => untilMs > fromMs);
+    if (this.#limits.some((limit) => covers(limit) && atMs < limit.untilMs - thawMs && holds(limit)))
+      this.#ledger.object('job-stops', job, 'starts during the delay of a RateLimitError');
+  }
+
+  #during<Result>(spans: Span[], task: Promise<Result>): Promise<Result> {
+    const span = { fromMs: this.#world.nowMs, untilMs: Infinity };
+    spans.push(span);
+    return task.finally(() => (span.untilMs = this.#world.nowMs));
+  }
+}
