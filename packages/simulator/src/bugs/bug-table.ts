@@ -6,6 +6,8 @@ import type { DeliberateBug } from './deliberate-bug.js';
 import { durabilityBugs } from './durability-bugs.js';
 import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
+import { fastPathBugs } from './fast-path-bugs.js';
+import { groupBugs } from './group-bugs.js';
 import { importBugs } from './import-bugs.js';
 import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
@@ -59,7 +61,9 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...wholeMarkBugs,
   ...lockBugs,
   ...queueBugs,
+  ...groupBugs,
   ...roomBugs,
+  ...fastPathBugs,
 ];
 
 export function bugNamed(name: string): DeliberateBug | undefined {

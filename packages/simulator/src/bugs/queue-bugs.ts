@@ -55,8 +55,8 @@ export const queueBugs: readonly DeliberateBug[] = [
     ...ofQueue,
     ...replacing({
       file: 'queue/producer.js',
-      code: 'taken.key === undefined ||',
-      instead: 'taken.key !== undefined &&',
+      code: 'id.kept?.deadKey === undefined',
+      instead: 'false',
     }),
   },
   {

@@ -31,7 +31,7 @@ export const queueProfiles = {
 
 export const queueQuotaBytes = 60_000;
 
-const calm = { ...working, faults: {}, isAvailable: true, nodes: [3] } as const;
+const calm = { ...working, safetyMs: 12_000, faults: {}, isAvailable: true, nodes: [3] } as const;
 const grouped = { hasGroups: true, hasSteadyClocks: true } as const;
 
 /** The same for jobs with groups, priorities, a rate, pauses, cancels and results. */

@@ -14,8 +14,14 @@ interface JobPlan extends Pick<JobRecord, 'kind' | 'hasEffect'> {
 
 export interface GroupedJob extends JobRecord, JobPlan {
   /** How the producer's call of `result` has ended. It has `failed` with an error of the store. */
-  awaited?: { readonly result: unknown } | 'rejected' | 'failed';
+  awaited?: { readonly result: unknown } | 'waiting' | 'rejected' | 'failed';
   cancelledAtMs?: number;
+}
+
+interface Expectations extends PlannedQueue {
+  readonly hasRate: boolean;
+  /** The nodes' clocks differ by up to this. Workers learn the time from them, so the rate is no more exact. */
+  readonly clockGapMs: number;
 }
 
 interface Span {
@@ -23,10 +29,10 @@ interface Span {
   untilMs: number;
 }
 
-export const rate = { max: 8, perMs: 1_000 };
+export const rate = { max: 6, perMs: 1_000 };
 
 /** While the nodes are healthy, every worker has heard of a pause, a limit or a cancel after this time. */
-const noticeMs = 700;
+const noticeMs = 300;
 
 export const resultOf = ({ number }: JobRecord): string => `result ${number}`;
 
@@ -38,7 +44,7 @@ export class GroupLedger {
   readonly jobs: GroupedJob[] = [];
   readonly #ledger: JobLedger;
   readonly #world: QueuesRun['world'];
-  readonly #planned: PlannedQueue & { readonly hasRate: boolean };
+  readonly #planned: Expectations;
   /** The handlers that have not yet reached their last step. */
   readonly #working = new Map<RunRecord, GroupedJob>();
   readonly #startsMs: number[] = [];
@@ -46,7 +52,7 @@ export class GroupLedger {
   readonly #resumes: Span[] = [];
   readonly #limits: (Span & { readonly process: QueueProcess })[] = [];
 
-  constructor(run: QueuesRun, planned: PlannedQueue & { readonly hasRate: boolean }) {
+  constructor(run: QueuesRun, planned: Expectations) {
     this.#ledger = new JobLedger(run, planned.hasSteadyClocks);
     this.#world = run.world;
     this.#planned = planned;
@@ -116,8 +122,8 @@ export class GroupLedger {
     if (status?.state !== state || status?.result !== result)
       object(`should be ${state ?? 'gone'}, but get says ${JSON.stringify(status)}`);
     const { awaited } = job;
-    if (awaited === 'failed' && this.#planned.isCalm !== true) return;
-    if (awaited === undefined) object('has ended, but result still waits');
+    if (awaited === undefined || (awaited === 'failed' && this.#planned.isCalm !== true)) return;
+    if (awaited === 'waiting') object('has ended, but result still waits');
     else if (typeof awaited === 'object' ? state !== 'done' || awaited.result !== result : state === 'done')
       object(`should be ${state ?? 'gone'}, but result has given ${JSON.stringify(awaited)}`);
   }
@@ -128,7 +134,7 @@ export class GroupLedger {
 
   #judgeRate(job: GroupedJob, { atMs }: RunRecord): void {
     const spanMs = atMs - (this.#startsMs.at(-1 - rate.max) ?? -Infinity);
-    if (spanMs < rate.perMs)
+    if (spanMs < rate.perMs - this.#planned.clockGapMs)
       this.#ledger.object('job-rate', job, `is the last of ${rate.max + 1} starts within ${spanMs} ms`);
   }
 

@@ -15,9 +15,6 @@ type Work = (process: QueueProcess) => Worker;
 export const leaseMs = 2_000;
 export const dayMs = 86_400_000;
 
-/** The queues must be empty this long after the last fault. */
-const drainMsMax = 90_000;
-
 /** An add whose outcome is unknown may take effect for this long. */
 const lateAddMsMax = 6_000;
 
@@ -34,11 +31,14 @@ export class QueueFleet {
   hasFaults = true;
   readonly #seed: number;
   readonly #run: QueuesRun;
+  readonly #drainMsMax: number;
   /** The living processes, with their workers. */
   readonly #processes = new Map<QueueProcess, Worker | undefined>();
   #started = 0;
 
-  constructor(seed: number, run: QueuesRun) {
+  /** @param drainMsMax The queues must be empty this long after the last fault. */
+  constructor(seed: number, run: QueuesRun, drainMsMax = 90_000) {
+    this.#drainMsMax = drainMsMax;
     this.#seed = seed;
     this.#run = run;
     this.random = createSeededRandom(seed * 1_000 + 6);
@@ -94,11 +94,11 @@ export class QueueFleet {
     ask: () => Promise<Answer | undefined>,
   ): Promise<Answer | undefined> {
     const { world, evidence } = this.#run;
-    for (const endMs = world.nowMs + drainMsMax; world.nowMs < endMs; await world.sleep(1_000)) {
+    for (const endMs = world.nowMs + this.#drainMsMax; world.nowMs < endMs; await world.sleep(1_000)) {
       const answer = await ask();
       if (answer !== undefined) return answer;
     }
-    evidence.object('jobs-kept', undefined, `${complaint} ${drainMsMax} ms after the last fault`);
+    evidence.object('jobs-kept', undefined, `${complaint} ${this.#drainMsMax} ms after the last fault`);
     return undefined;
   }
 

@@ -18,6 +18,9 @@ const groupsOfProducers = [
   ['ordered:b', 'pair', 'pair', 'brief'],
 ] as const;
 
+/** Workers sweep the lanes once a minute, which must not hide a stranded job. */
+const drainMsMax = 30_000;
+
 const queueName = 'groups';
 const ballastKey = 'queue:ballast';
 
@@ -35,13 +38,14 @@ export class GroupedQueues {
   readonly #tasks: Promise<unknown>[];
 
   /** Starts the processes. Call `finish` after the faults have stopped. */
-  constructor({ seed, safetyMs }: Plan, planned: PlannedQueue, run: QueuesRun) {
-    const fleet = new QueueFleet(seed, run);
+  constructor({ seed, safetyMs, cluster }: Plan, planned: PlannedQueue, run: QueuesRun) {
+    const fleet = new QueueFleet(seed, run, planned.hasSteadyClocks ? drainMsMax : undefined);
     this.#run = run;
     this.#planned = planned;
     this.#hasRate = seed % 2 === 0;
     this.#fleet = fleet;
-    this.#ledger = new GroupLedger(run, { ...planned, hasRate: this.#hasRate });
+    const clockGapMs = Math.max(...cluster.skewsMs) - Math.min(...cluster.skewsMs);
+    this.#ledger = new GroupLedger(run, { ...planned, hasRate: this.#hasRate, clockGapMs });
     this.#operator = fleet.start(queueName);
     this.#tasks = [
       fleet.runHarmedWorkers(queueName, (process) => this.#work(process)),
@@ -90,8 +94,8 @@ export class GroupedQueues {
     const draw = hasFaults ? random.float() : 1;
     try {
       // A long job needs extensions of its lease and its slot, and gives a cancel the time to arrive.
-      const isLong = draw < 0.03 || (record.cancel !== undefined && hasFaults);
-      await process.sleep(isLong ? 2 * leaseMs : random.below(200), job.signal);
+      const isLong = draw < 0.03 || (record.cancel === 'planned' && hasFaults);
+      await process.sleep(isLong ? 1.5 * leaseMs : random.below(hasFaults ? 200 : 50), job.signal);
       this.#ledger.endWork(record, run);
       job.signal.throwIfAborted();
       if (record.isDoomed) throw fatal;
@@ -123,23 +127,26 @@ export class GroupedQueues {
         priority: random.pick([0, 0, 0, 5]),
         delayMs: random.float() < 0.15 ? 1 + random.below(3_000) : 0,
       };
-      const jobs = Array.from({ length: kind === 'bulk' ? 4 : 1 }, () => {
+      const jobs = Array.from({ length: kind === 'bulk' ? 3 : 1 }, () => {
         const isDoomed = random.float() < 0.08;
         return this.#ledger.add({ kind, isDoomed, hasEffect: isDoomed || random.float() < 0.5, ...options });
       });
       const job = jobs[0]!;
-      if (kind === 'id' && random.float() < 0.3) job.cancel = 'planned';
+      if (kind === 'id' && random.float() < 0.4) job.cancel = 'planned';
       const outcome = await add(producer, jobs).then(() => 'ok' as const, outcomeOf);
       for (const each of jobs) each.outcome = outcome;
       if (kind === 'id' && outcome === 'ok') {
-        this.#awaitResult(producer, job);
+        // Each call of `result` keeps a watch, which makes the run slower.
+        if (this.#ledger.jobs.filter(({ awaited }) => awaited === 'waiting').length < 2)
+          this.#awaitResult(producer, job);
         if (job.cancel !== undefined) this.#tasks.push(this.#cancel(producer, job));
       }
-      await producer.sleep(random.float() < 0.4 ? 0 : random.below(1_200));
+      await producer.sleep(random.float() < 0.3 ? 0 : random.below(2_000));
     }
   }
 
   #awaitResult({ queue }: QueueProcess, job: GroupedJob): void {
+    job.awaited = 'waiting';
     queue.result(idOf(job)).then(
       (result) => (job.awaited = { result }),
       (error: unknown) => (job.awaited = error instanceof JobResultError ? 'rejected' : 'failed'),

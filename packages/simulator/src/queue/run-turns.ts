@@ -36,13 +36,13 @@ export async function runTurns(fleet: QueueFleet, { world, evidence }: QueuesRun
       const job = waiting.get(number)!;
       waiting.delete(number);
       judgeStart(job);
-      await process.sleep(250);
+      await process.sleep(fleet.hasFaults ? 600 : 0);
     }, fleet.workerOptions),
   );
   const producer = fleet.start('turns');
-  for (let count = 0; fleet.hasFaults; await producer.sleep(random.below(1_200))) {
+  for (let count = 0; fleet.hasFaults; await producer.sleep(random.below(2_400))) {
     const options = { group: random.pick(['a', 'a', 'b', undefined]), priority: random.pick([-1, 0, 0, 5]) };
-    const numbers = Array.from({ length: random.pick([1, 1, 6]) }, () => (count += 1));
+    const numbers = Array.from({ length: random.pick([1, 2, 5]) }, () => (count += 1));
     for (const number of numbers) waiting.set(number, { ...options, addedAtMs: world.nowMs });
     await producer.queue.addMany(numbers.map((data) => ({ data, ...options })));
   }
