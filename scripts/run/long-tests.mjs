@@ -45,6 +45,7 @@ export const longTests = [
   'apps/workspace-checks/test/large-import.test.ts',
   'apps/workspace-checks/test/large-values-in-adapters.test.ts',
   'apps/workspace-checks/test/queue-commands.test.ts',
+  'apps/workspace-checks/test/queue-groups',
   'apps/workspace-checks/test/queue-healthy-jobs.test.ts',
   'apps/workspace-checks/test/queue-in-a-cluster.test.ts',
   'packages/ring/src/claim-groups.test.ts',

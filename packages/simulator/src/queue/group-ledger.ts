@@ -61,6 +61,7 @@ export class GroupLedger {
   add(plan: JobPlan): GroupedJob {
     const job = Object.assign(this.#ledger.add(plan.kind, plan.hasEffect), plan);
     this.jobs.push(job);
+    this.#world.trace.line(this.#world.nowMs, 'queue', () => `job ${job.number} is ${JSON.stringify(plan)}`);
     return job;
   }
 
