@@ -75,13 +75,13 @@ export const groupBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'lane-keeps-its-turn',
-    breaks: 'a lane with jobs in memory gets one turn after the other',
+    breaks: 'the lane that has just had its turn gets the next one too',
     checker: 'job-turns',
     ...ofGroups,
     ...replacing({
-      file: 'queue/worker/lanes/lanes.js',
-      code: 'const job = lane.take();',
-      instead: 'const job = lane.take(); this.#bandOf(lane).grant(lane);',
+      file: 'queue/worker/lanes/band.js',
+      code: 'headOf(this.#own)',
+      instead: '[...this.#own].at(-1)',
     }),
   },
   {

@@ -1,4 +1,3 @@
-import { ledgerPrefix } from './plan.js';
 import type { Profile } from './profile.js';
 
 const working = {
@@ -43,6 +42,6 @@ export const groupProfiles = {
   'queue-full': {
     ...calm,
     queue: { ...grouped, fillsQuota: true },
-    quotas: { [`${ledgerPrefix}queue:`]: queueQuotaBytes },
+    quotas: { 'ledger:queue:': queueQuotaBytes },
   },
 } as const satisfies Record<string, Profile>;

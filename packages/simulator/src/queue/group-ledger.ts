@@ -1,5 +1,5 @@
 /** Judges the promises of groups, rates, pauses, cancels and results, on top of those that hold for every job. */
-import type { PlannedQueue } from '../plan/plan.js';
+import type { PlannedQueue } from '../plan/profile.js';
 import { isSettled, JobLedger, type JobRecord, type RunRecord, thawMs } from './job-ledger.js';
 import type { QueuesRun } from './queue-fleet.js';
 import type { QueueProcess } from './queue-process.js';
@@ -124,8 +124,7 @@ export class GroupLedger {
       object(`should be ${state ?? 'gone'}, but get says ${JSON.stringify(status)}`);
     const { awaited } = job;
     if (awaited === undefined || (awaited === 'failed' && this.#planned.isCalm !== true)) return;
-    if (awaited === 'waiting') object('has ended, but result still waits');
-    else if (typeof awaited === 'object' ? state !== 'done' || awaited.result !== result : state === 'done')
+    if (typeof awaited === 'object' ? state !== 'done' || awaited.result !== result : state === 'done')
       object(`should be ${state ?? 'gone'}, but result has given ${JSON.stringify(awaited)}`);
   }
 

@@ -77,14 +77,14 @@ export class QueueFleet {
   }
 
   /** Waits until the queues have no unfinished job, and returns the effects and the orders. It objects if that takes too long. */
-  async drain(process: QueueProcess): Promise<Map<string, string> | undefined> {
+  async drain(process: QueueProcess, jobs: readonly JobRecord[]): Promise<Map<string, string> | undefined> {
     const read = async (): Promise<Map<string, string> | undefined> => {
       // A job that moves to a later key between two pages is found by the next one.
       for await (const key of process.store.keys({ prefix: 'queue:' }))
         if (/^queue:\w+:(job|lane):/.test(key)) return undefined;
       return process.readShop();
     };
-    await this.#run.world.sleep(lateAddMsMax);
+    if (jobs.some(({ outcome }) => outcome === 'unknown')) await this.#run.world.sleep(lateAddMsMax);
     return this.waitFor('jobs are left', () => read().catch((error: unknown) => void outcomeOf(error)));
   }
 
@@ -94,9 +94,11 @@ export class QueueFleet {
     ask: () => Promise<Answer | undefined>,
   ): Promise<Answer | undefined> {
     const { world, evidence } = this.#run;
-    for (const endMs = world.nowMs + this.#drainMsMax; world.nowMs < endMs; await world.sleep(1_000)) {
+    const endMs = world.nowMs + this.#drainMsMax;
+    while (world.nowMs < endMs) {
       const answer = await ask();
       if (answer !== undefined) return answer;
+      await world.sleep(1_000);
     }
     evidence.object('jobs-kept', undefined, `${complaint} ${this.#drainMsMax} ms after the last fault`);
     return undefined;

@@ -4,7 +4,8 @@
  */
 import { type Job, JobResultError, RateLimitError, type Worker } from '@kv/queue';
 
-import type { Plan, PlannedQueue } from '../plan/plan.js';
+import type { Plan } from '../plan/plan.js';
+import type { PlannedQueue } from '../plan/profile.js';
 import { queueQuotaBytes } from '../plan/queue-profiles.js';
 import { concurrencyOf, type GroupedJob, GroupLedger, rate, resultOf } from './group-ledger.js';
 import { effectKeyOf, orderKeyOf } from './job-ledger.js';
@@ -59,6 +60,7 @@ export class GroupedQueues {
   async finish(): Promise<void> {
     const fleet = this.#fleet;
     const { store, queue } = this.#operator;
+    const { jobs } = this.#ledger;
     fleet.hasFaults = false;
     // A producer adds tasks for as long as it runs, and this loop sees them too.
     for (const task of this.#tasks) await task;
@@ -67,9 +69,10 @@ export class GroupedQueues {
       await fleet.waitFor('jobs are left in a full store', hasDrained);
       await store.delete(ballastKey);
     }
-    const stored = await fleet.drain(this.#operator);
-    if (stored !== undefined) {
-      for (const job of this.#ledger.jobs.filter(({ kind, outcome }) => kind === 'id' && outcome === 'ok'))
+    const stored = await fleet.drain(this.#operator, jobs);
+    const hasAllResults = async () => jobs.every(({ awaited }) => awaited !== 'waiting') || undefined;
+    if (stored !== undefined && (await fleet.waitFor('a call of result waits', hasAllResults))) {
+      for (const job of jobs.filter(({ kind, outcome }) => kind === 'id' && outcome === 'ok'))
         this.#ledger.judgeEnd(job, await queue.get(idOf(job)));
       this.#ledger.judge(stored);
     }
@@ -99,8 +102,10 @@ export class GroupedQueues {
       this.#ledger.endWork(record, run);
       job.signal.throwIfAborted();
       if (record.isDoomed) throw fatal;
-      if (draw > 0.03 && draw < 0.13) throw new Error('the handler fails by chance');
-      if (draw > 0.13 && draw < 0.15) throw new RateLimitError(this.#ledger.limit(process, 1_500));
+      // The jobs of a bulk lie side by side in their lane, so a retry among them tests the order.
+      const mustRetry = record.kind === 'bulk' && record.number % 3 === 0 && job.attempt === 1;
+      if (mustRetry || (draw > 0.03 && draw < 0.1)) throw new Error('the handler fails');
+      if (draw > 0.1 && draw < 0.15) throw new RateLimitError(this.#ledger.limit(process, 1_500));
       if (record.hasEffect) {
         await job.complete((tx) => {
           tx.increment(effectKeyOf(record.number), 1);

@@ -5,7 +5,8 @@
 import { isKvError } from '@kv/client';
 import type { Job, Worker } from '@kv/queue';
 
-import type { Plan, PlannedQueue } from '../plan/plan.js';
+import type { Plan } from '../plan/plan.js';
+import type { PlannedQueue } from '../plan/profile.js';
 import { effectKeyOf, JobLedger, type JobRecord, orderKeyOf } from './job-ledger.js';
 import { dayMs, leaseMs, outcomeOf, QueueFleet, type QueuesRun } from './queue-fleet.js';
 import type { QueueProcess } from './queue-process.js';
@@ -33,7 +34,7 @@ export class Queues {
   async finish(): Promise<void> {
     this.#fleet.hasFaults = false;
     const produced = await Promise.all(this.#produced);
-    const stored = await this.#fleet.drain(this.#producers[0]!);
+    const stored = await this.#fleet.drain(this.#producers[0]!, this.#ledger.jobs);
     if (stored !== undefined) this.#ledger.judge(stored);
     for (const jobs of produced.slice(2)) this.#ledger.judgeOrder(jobs);
     await this.#fleet.close();

@@ -40,10 +40,12 @@ export async function runTurns(fleet: QueueFleet, { world, evidence }: QueuesRun
     }, fleet.workerOptions),
   );
   const producer = fleet.start('turns');
-  for (let count = 0; fleet.hasFaults; await producer.sleep(random.below(2_400))) {
+  let count = 0;
+  while (fleet.hasFaults) {
     const options = { group: random.pick(['a', 'a', 'b', undefined]), priority: random.pick([-1, 0, 0, 5]) };
     const numbers = Array.from({ length: random.pick([1, 2, 5]) }, () => (count += 1));
     for (const number of numbers) waiting.set(number, { ...options, addedAtMs: world.nowMs });
     await producer.queue.addMany(numbers.map((data) => ({ data, ...options })));
+    await producer.sleep(random.below(2_400));
   }
 }
