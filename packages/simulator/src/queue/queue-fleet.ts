@@ -91,7 +91,7 @@ export class QueueFleet {
   /** Asks once a second until there is an answer, or objects with the complaint. */
   async waitFor<Answer>(
     complaint: string,
-    ask: () => Promise<Answer | undefined>,
+    ask: () => Promise<Answer | undefined> | Answer | undefined,
   ): Promise<Answer | undefined> {
     const { world, evidence } = this.#run;
     const endMs = world.nowMs + this.#drainMsMax;

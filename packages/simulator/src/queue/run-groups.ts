@@ -70,7 +70,7 @@ export class GroupedQueues {
       await store.delete(ballastKey);
     }
     const stored = await fleet.drain(this.#operator, jobs);
-    const hasAllResults = async () => jobs.every(({ awaited }) => awaited !== 'waiting') || undefined;
+    const hasAllResults = () => jobs.every(({ awaited }) => awaited !== 'waiting') || undefined;
     if (stored !== undefined && (await fleet.waitFor('a call of result waits', hasAllResults))) {
       for (const job of jobs.filter(({ kind, outcome }) => kind === 'id' && outcome === 'ok'))
         this.#ledger.judgeEnd(job, await queue.get(idOf(job)));
@@ -87,7 +87,7 @@ export class GroupedQueues {
       groupConcurrency: concurrencyOf,
       rate: this.#hasRate ? rate : undefined,
       backoffMs: (_, error) => (error === fatal ? undefined : workerOptions.backoffMs()),
-      onDead: ({ data }, tx) => tx.increment(effectKeyOf(data), 1),
+      onDead: ({ data }, tx) => tx.increment(effectKeyOf(Number(data)), 1),
     });
   }
 
