@@ -235,8 +235,7 @@ export class Connection {
     this.owner.cpu?.spend(request.length * costsMs.byte);
     world.trace.word(request.length);
     world.trace.line(world.nowMs, this.from, () => `${method} to ${this.to} (${request.length} bytes)`);
-    const comesOnce = hasUpdates(call) || streamPaths.has(method);
-    if (comesOnce || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
+    if (comesOnce(call) || !this.#network.isDuplicated(this.#there)) this.#deliver(call, 'returned');
     else if (isRepeatable(method)) this.#sendTwice(call, ['returned', 'returned']);
     else {
       // Neither copy is answered. The second might be refused although the first took effect, and then "not
@@ -295,9 +294,9 @@ export class Connection {
     return { bytes, isBatch: isBatch(call), onDropped: () => this.#dropped(call) };
   }
 
-  /** An update cannot be repeated, so its caller relies on learning that it was lost. */
+  /** The caller of an update or a stream relies on learning that a message was lost, as it would with TCP. */
   #dropped(call: RunningCall): void {
-    if (hasUpdates(call)) this.later(() => this.#running.has(call) && this.break('reset'));
+    if (comesOnce(call)) this.later(() => this.#running.has(call) && this.break('reset'));
   }
 
   #serve(call: RunningCall, peer: Listening, answering: Answering): void {
@@ -395,8 +394,8 @@ function isBatch({ outgoing }: RunningCall): boolean {
   return outgoing.followsBatches ?? outgoing.method === sessionPath;
 }
 
-function hasUpdates({ outgoing }: RunningCall): boolean {
-  return outgoing.hasUpdates ?? isUpdateCall(outgoing.method);
+function comesOnce({ outgoing: { hasUpdates, method } }: RunningCall): boolean {
+  return (hasUpdates ?? isUpdateCall(method)) || streamPaths.has(method);
 }
 
 const trusted = { kind: 'trusted' } as const;

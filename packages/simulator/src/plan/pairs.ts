@@ -54,6 +54,7 @@ export const pastFailures: readonly Pair[] = [
   ['overload-quorum-node-down', 48],
   ['overload-quorum-node-down', 324],
   ['regions', 6],
+  ['short-faults', 113],
   ['short-faults', 224],
   ['short-faults', 100566],
   ['sick-node', 5002],
