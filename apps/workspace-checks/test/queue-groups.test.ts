@@ -78,6 +78,30 @@ it('keeps the order of a group when its worker is cut off during a job', async (
   expect(started).toEqual([0, 1, 2, 2, 3, 4, 5]);
 });
 
+it('hands ordered groups over without a long wait while the workers are replaced again and again', async () => {
+  const started = await simulated(async (world) => {
+    await processOf(world).queue.addMany(range(200).map((data) => ({ data, group: `${data % 5}` })));
+    const started: number[] = [];
+    const start = () =>
+      startWorkers(world, 2, (data) => (started.push(data), world.sleep(20)), {
+        concurrency: 4,
+        groupConcurrency: 1,
+        leaseMs: 1e6,
+      });
+    let workers = start();
+    for (let round = 0; round < 6; round += 1) {
+      await world.sleep(150);
+      const old = workers;
+      workers = start();
+      await Promise.all(old.map((worker) => worker.close()));
+    }
+    await until(world, () => started.length === 200);
+    return started;
+  });
+  const byGroup = (numbers: number[]) => Object.groupBy(numbers, (data) => data % 5);
+  expect(byGroup(started)).toEqual(byGroup(range(200)));
+});
+
 it('keeps the slot of a job that runs for longer than its lease', async () => {
   const events = await simulated(async (world) => {
     await processOf(world).queue.addMany([
@@ -108,6 +132,21 @@ it.each([
   expect(startsMs).toHaveLength(count);
   expect(Math.min(...windowsMs)).toBeGreaterThanOrEqual(rate.perMs);
   expect(windowsMs[0]).toBeLessThan(1.2 * rate.perMs);
+});
+
+it('gives each of thirty groups one turn under a slow rate, although the worker has a place for each', async () => {
+  const groups = await simulated(async (world) => {
+    const { queue } = processOf(world);
+    await queue.addMany(range(90).map((data) => ({ data, group: `${data % 30}` })));
+    const groups: unknown[] = [];
+    startWorkers(world, 1, (_, { group }) => groups.push(group), {
+      concurrency: 30,
+      rate: { max: 5, perMs: 1_000 },
+    });
+    await until(world, () => groups.length >= 30);
+    return groups;
+  });
+  expect(new Set(groups.slice(0, 30)).size).toBe(30);
 });
 
 it('makes all workers wait after a RateLimitError, which costs no attempt', async () => {
