@@ -66,11 +66,12 @@ export class GroupLedger {
   }
 
   begin(job: GroupedJob, process: QueueProcess, signal: AbortSignal): RunRecord {
-    const { hasSteadyClocks, isCalm, hasRate } = this.#planned;
+    const { hasSteadyClocks, isCalm, hasRate, fillsQuota } = this.#planned;
     const run = this.#ledger.begin(job, process, signal);
     this.#working.set(run, job);
     this.#startsMs.push(run.atMs);
-    if (hasSteadyClocks && hasRate) this.#judgeRate(job, run);
+    // A full store may refuse the shared time of the rate.
+    if (hasSteadyClocks && hasRate && fillsQuota !== true) this.#judgeRate(job, run);
     // A worker that has just thawed may act on what it knew before.
     if (process.hasStoppedSince(run.atMs - thawMs)) return run;
     if (hasSteadyClocks) this.#judgeGroup(job, run);
@@ -141,9 +142,12 @@ export class GroupLedger {
   #judgeGroup(job: GroupedJob, { atMs }: RunRecord): void {
     const { group, priority, number } = job;
     if (group === undefined || job.cancel === 'done') return;
+    // A full store refuses slots, so the limit then holds for each priority.
+    const sharesLimit = (other: GroupedJob): boolean =>
+      other.group === group && (this.#planned.fillsQuota !== true || other.priority === priority);
     const running = [...this.#working].filter(
       ([{ signal, process }, other]) =>
-        other.group === group && signal?.aborted === false && !process.hasStoppedSince(atMs - thawMs),
+        sharesLimit(other) && signal?.aborted === false && !process.hasStoppedSince(atMs - thawMs),
     );
     if (running.length > concurrencyOf(group))
       this.#ledger.object('job-groups', job, `is one of ${running.length} jobs that run in ${group}`);
