@@ -27,3 +27,21 @@ export const queueProfiles = {
     nodes: [3],
   },
 } as const satisfies Record<string, Profile>;
+
+export const queueQuotaBytes = 60_000;
+
+const calm = { ...working, safetyMs: 12_000, faults: {}, isAvailable: true, nodes: [3] } as const;
+const grouped = { hasGroups: true, hasSteadyClocks: true } as const;
+
+/** The same for jobs with groups, priorities, a rate, pauses, cancels and results. */
+export const groupProfiles = {
+  'queue-groups': { ...queueProfiles.queue, queue: grouped },
+  'queue-groups-clocks': { ...queueProfiles['queue-clocks'], queue: { ...grouped, hasSteadyClocks: false } },
+  /** Only the workers are harmed. */
+  'queue-calm': { ...calm, queue: { ...grouped, isCalm: true } },
+  'queue-full': {
+    ...calm,
+    queue: { ...grouped, fillsQuota: true },
+    quotas: { 'ledger:queue:': queueQuotaBytes },
+  },
+} as const satisfies Record<string, Profile>;
