@@ -1,5 +1,6 @@
 import { spawn } from 'node:child_process';
 import { once } from 'node:events';
+import { readFile } from 'node:fs/promises';
 import { join } from 'node:path';
 
 import { expect, it } from '@jest/globals';
@@ -7,7 +8,7 @@ import { Queue } from '@kv/queue';
 
 import { eventually } from './eventually.js';
 import { range } from './in-flight.js';
-import { runKv } from './run-command.js';
+import { kvEnvironment, runCommand, runKv } from './run-command.js';
 import { startSecuredCluster } from './secured-cluster.js';
 import { createStage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
@@ -83,4 +84,13 @@ it('a missing permission reaches the producer and the worker, and a reader can c
     [1, 4],
     undefined,
   ]);
+});
+
+it("the README's example for prom-client shows a queue that has no worker", async () => {
+  const readme = await readFile(new URL('../../../packages/queue/README.md', import.meta.url), 'utf8');
+  const example = readme.split(/^```(?:js)?\n/m).find((block) => block.includes("from 'prom-client'"))!;
+  const { endpoints } = await stage.cluster({ nodes: 1 });
+  const options = { cwd: import.meta.dirname, env: kvEnvironment(endpoints, {}) };
+  const ran = await runCommand(process.execPath, ['--input-type=module', '--eval', example], options);
+  expect(ran).toMatchObject({ exitCode: 0, stderr: '' });
 });
