@@ -104,6 +104,7 @@ export const longTests = [
   'apps/workspace-checks/test/namespace-isolation.test.ts',
   'apps/workspace-checks/test/partial-import.test.ts',
   'apps/workspace-checks/test/queue-on-virtual-time.test.ts',
+  'packages/queue/test/groups.test.ts',
   'apps/workspace-checks/test/transactions-alike.test.ts',
   'packages/replication/test/large-values.test.ts',
   'packages/storage/test/expired-records.test.ts',

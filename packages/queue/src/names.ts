@@ -1,4 +1,5 @@
 import { checkedSignal, checkNames } from '@kv/arguments';
+import { hasCode } from '@kv/errors';
 
 import { type QueueStore, type Table, textOf } from './stored/tables.js';
 
@@ -19,11 +20,20 @@ export async function* queueNames(
   do {
     // The semicolon follows the colon, so this bound lies behind all keys of the last queue.
     const keys = queues.keys({ gte: name === undefined ? '' : `${name};`, ...range });
-    name = undefined;
-    for await (const key of keys) {
-      name = keyOfQueue.exec(textOf(key))?.[1];
-      if (name !== undefined) break;
-    }
+    const isFirst: boolean = name === undefined;
+    name = await firstNameIn(keys).catch((error: unknown) => {
+      // A user who may read only some queues is refused the range behind the last of them.
+      if (isFirst || !hasCode(error, 'permission-denied')) throw error;
+      return undefined;
+    });
     if (name !== undefined) yield name;
   } while (name !== undefined);
+}
+
+async function firstNameIn(keys: ReturnType<Table<unknown>['keys']>): Promise<string | undefined> {
+  for await (const key of keys) {
+    const name = keyOfQueue.exec(textOf(key))?.[1];
+    if (name !== undefined) return name;
+  }
+  return undefined;
 }

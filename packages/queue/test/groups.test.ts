@@ -3,6 +3,7 @@ import { once } from 'node:events';
 import { expect, it } from '@jest/globals';
 
 import { Queue, queueNames } from '../src/index.js';
+import { encodeState } from '../src/stored/layout.js';
 import { embeddedQueue, sleep, until } from './embedded.js';
 
 const quiet = { onError: () => undefined };
@@ -119,6 +120,22 @@ it.each([0, 1.5, undefined, Promise.resolve(2)])(
     expect(String(errors[0])).toContain('the result of groupConcurrency');
   },
 );
+
+it('runs a job alone that has lost its workers, and goes on with its group while a long job is in the way', async () => {
+  const { queue, store } = await embeddedQueue<number>();
+  await queue.add(0, { priority: 1 });
+  await queue.addMany([1, 2].map((data) => ({ data, group: 'a' })));
+  const [key] = store.keys({ prefix: 'queue:mail:lane:a:' });
+  const state = encodeState({ attempt: 3, untilMs: 1, holder: 'lost' });
+  await store.put(key!, JSON.stringify({ state, data: '1' }));
+  const { promise: mayEnd, resolve } = Promise.withResolvers();
+  const started: number[] = [];
+  queue.work((data) => started.push(data) === 1 && mayEnd, { concurrency: 3 });
+  await until(() => started.length === 2);
+  resolve(undefined);
+  await until(() => started.length === 3);
+  expect(started).toEqual([0, 2, 1]);
+});
 
 it('merges the marks of many adds to one group', async () => {
   const { queue, store } = await embeddedQueue<number>();
