@@ -8,6 +8,7 @@ const racing = {
   isLocal: true,
   hasWideSkews: true,
   replicationFactor: 3,
+  merging: ['commits'],
 } as const;
 
 /** The profiles of the rules *Fast path* and *Write recovery*. */
