@@ -174,7 +174,7 @@ it.each([
     const all = range(clients).map(() => cluster.connect('near', {}));
     const putEach = () => Promise.all(all.map((kv, number) => kv.put(`key/${number}`, '')));
     const counts = () => cluster.machines.map(({ node }) => node!.coordinator.counters().fastWrites);
-    for (const _ of range(4)) await putEach();
+    for (let turn = 0; turn < 4; turn += 1) await putEach();
     const before = counts();
     await putEach();
     expect(counts().filter((count, index) => count > before[index]!)).toHaveLength(coordinators);

@@ -29,7 +29,7 @@ async function collect(context: Context, findings: Finding[]): Promise<void> {
   if (client.usage === undefined || client.namespace === undefined) return;
   // The first range makes every node sort all its keys, and keep them sorted. A cluster without queues is spared that.
   const { total } = await client.usage({ prefix: queueKeysOf(context).prefix, signal });
-  if (total.keys === 0) return;
+  if (total?.keys === 0) return;
   for await (const name of namesOf(context)) {
     const stats = await new Queue(storeOf(context), name).stats().catch((error: unknown) => {
       if (!hasCode(error, 'permission-denied')) throw error;

@@ -69,7 +69,7 @@ export class VersionMemory {
 
   notePromise(keyHash: number, ballot: Version): void {
     this.#catchUp();
-    this.#add(-ballot.timestamp, keyHash);
+    this.#add(-Number(ballot.timestamp), keyHash);
   }
 
   /**
