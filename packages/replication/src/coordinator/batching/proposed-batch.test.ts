@@ -53,7 +53,7 @@ describe('a write with a proposed version', () => {
     const { b, c, propose, held } = await createProposingCluster({ damage: 'rebuild' });
     await b.engine.beginIncarnation(3);
     c.engine.promises.keep(bytes('k'), version(30));
-    expect((await propose(proposed)).declined).toBe('unstored');
+    expect((await propose(proposed)).declined).toBe('contended');
     expect(held()).toEqual([undefined, undefined, undefined]);
   });
 
