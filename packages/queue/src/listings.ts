@@ -6,7 +6,7 @@ import { checkGroup } from './options.js';
 import { type JobStatus, statusOfJob } from './status.js';
 import { parsed } from './stored/job-data.js';
 import { type Placement, placementOf, prefixOfGroup } from './stored/lanes.js';
-import { jobKeyOf, laneOf, timeOf, uniqueOf } from './stored/layout.js';
+import { jobKeyOf, laneOf, stateOf, timeOf, uniqueOf } from './stored/layout.js';
 import type { Schedule } from './stored/schedule.js';
 import { type Tables, textOf } from './stored/tables.js';
 
@@ -74,7 +74,8 @@ async function* unfinishedJobs(tables: Tables, group: string | undefined): Async
         state,
         ...status,
         data: parsed(job.data),
-        dueAtMs: timeOf(key),
+        // The retry of an ordered job keeps its key.
+        dueAtMs: Math.max(timeOf(key), state === 'delayed' ? stateOf(job).untilMs : 0),
       };
     }
   }

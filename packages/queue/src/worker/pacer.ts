@@ -13,6 +13,7 @@ export interface PacerOptions {
   readonly tables: Tables;
   readonly roster: Roster;
   readonly pauses: Sleeper;
+  readonly freeSlots: () => number;
   /** Is called when a job may be claimed earlier than was known. */
   readonly wake: () => void;
   readonly report: (error: unknown) => void;
@@ -36,6 +37,9 @@ const waitMsMax = 600;
 /** No block begins further ahead, because it is lost if its worker stops or runs out of jobs. */
 const horizonMs = 1_000;
 
+/** One handler changes the estimate of their time by this share of the difference. */
+const handlerWeight = 1 / 4;
+
 const retryMs = 250;
 
 /** The store's time may be corrected during a pause, so none is longer than this. */
@@ -55,6 +59,7 @@ export class Pacer {
   #startsSinceBlock = 0;
   #lastInstantMs = 0;
   #leadMs = lead.minMs;
+  #handlerMs: number | undefined;
   #isReserving = false;
 
   constructor({ max, perMs }: Rate, options: PacerOptions) {
@@ -70,6 +75,11 @@ export class Pacer {
   /** Returns the store's time from which the next job may be claimed. It reserves instants, so call it only while a job waits. */
   nextClaimMs(): number {
     return this.#instant(this.#claims) - this.#leadMs;
+  }
+
+  noteHandler(durationMs: number): void {
+    this.#handlerMs ??= durationMs;
+    this.#handlerMs += (durationMs - this.#handlerMs) * handlerWeight;
   }
 
   /** Counts a job that is being claimed. Returns a function that ends this, and does nothing when it is called again. */
@@ -118,7 +128,8 @@ export class Pacer {
   async #reserve(): Promise<void> {
     const { tables, pauses, report, wake } = this.#options;
     const { clock } = tables.ports;
-    const count = Math.max(Math.min(2 * (this.#startsSinceBlock + this.#claims), this.instantsPerBlock), 1);
+    const wanted = 2 * (this.#startsSinceBlock + this.#claims);
+    const count = Math.max(Math.min(wanted, this.#usableInstants(), this.instantsPerBlock), 1);
     const beganMs = clock.monotonicMs();
     [this.#isReserving, this.#startsSinceBlock] = [true, 0];
     try {
@@ -135,6 +146,15 @@ export class Pacer {
     }
     this.#isReserving = false;
     wake();
+  }
+
+  /** Returns how many further instants the free places can use before they are lost. No other worker could use those. */
+  #usableInstants(): number {
+    const { freeSlots, roster } = this.#options;
+    const places = freeSlots() + this.#claims - this.#instants.length;
+    // With each job, a place falls behind its next instant by this time.
+    const lagMs = (this.#handlerMs ?? Infinity) + roster.latencyMs - places * this.#spacingMs;
+    return lagMs > 0 ? places * (1 + Math.floor(this.#lateMs / lagMs)) : Infinity;
   }
 
   /** The worker that reserves first after this pause gets the next block. */

@@ -67,6 +67,11 @@ export class Scheduler {
     return undefined;
   }
 
+  /** Is called with the time that a handler has taken. */
+  noteHandler(durationMs: number): void {
+    this.#pacer?.noteHandler(durationMs);
+  }
+
   /** Is called when a handler has ended, because the choice depends on the free places. */
   wake(): void {
     this.#news.wake();
@@ -130,7 +135,7 @@ export class Scheduler {
 
   #nextInTurn(band: Band, atMs: number, places: number, plainSinceMs: number): Lane | undefined {
     while (band.reading.size < places) {
-      const lane = band.next(atMs, plainSinceMs);
+      const lane = band.next(atMs, plainSinceMs, this.#pacer?.instantsPerBlock === 1);
       if (lane === undefined) break;
       if (!band.isGranted(lane)) lane.group.isJoined = false;
       if (lane.hasJob) return lane;

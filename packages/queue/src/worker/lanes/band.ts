@@ -47,16 +47,25 @@ export class Band {
     return lane.line === this.#granted;
   }
 
-  /** Returns the lane whose turn it is, or `undefined` if that is the turn of the plain jobs, or of nobody. */
-  next(atMs: number, plainSinceMs: number): Lane | undefined {
+  /**
+   * Returns the lane whose turn it is, or `undefined` if that is the turn of the plain jobs, or of nobody.
+   * Under a slow rate, one worker may get all starts. So it leaves no lane to the others for longer than the patience.
+   */
+  next(atMs: number, plainSinceMs: number, hasSlowRate: boolean): Lane | undefined {
     if (this.#granted.size > 0) return headOf(this.#granted);
     const own = headOf(this.#own);
     const ownWaitMs = atMs - Math.min(own?.sinceMs ?? atMs, plainSinceMs);
+    let best = own !== undefined && own.sinceMs <= plainSinceMs ? own : undefined;
+    let bestMs = atMs;
     for (const [standing, line] of this.#others) {
       const lane = headOf(line);
-      if (lane !== undefined && atMs > lane.sinceMs + this.#patienceMs(standing, ownWaitMs)) return lane;
+      if (lane === undefined) continue;
+      const waitMs = hasSlowRate
+        ? this.#timing.patienceMs + ownWaitMs
+        : this.#patienceMs(standing, ownWaitMs);
+      if (lane.sinceMs + waitMs < bestMs) [best, bestMs] = [lane, lane.sinceMs + waitMs];
     }
-    return own !== undefined && own.sinceMs <= plainSinceMs ? own : undefined;
+    return best;
   }
 
   /** Returns the lane with which an idle worker should help, or the monotonic time at which there may be one. */
