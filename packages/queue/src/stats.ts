@@ -20,18 +20,18 @@ export interface QueueStats {
 
 const deadMax = 1_000;
 
-/** The search for a due job in the lanes ends after this many reads. */
+/** While a worker lives, the search for a due job in the lanes ends after this many reads. Otherwise an alert depends on it. */
 const laneReadsMax = 20;
 
 export async function statsOf(tables: Tables): Promise<QueueStats> {
   const { live, deadJobs, options } = tables;
   const nowMs = await tables.timeForReader();
-  const [paused, limited, hasDueJobs, dead, heartbeats] = await Promise.all([
+  const heartbeats = await readHeartbeats(tables);
+  const [paused, limited, hasDueJobs, dead] = await Promise.all([
     live.getEntry(pausedKey, options.read),
     live.getEntry(limitedKey, options.read),
-    findsDueJob(tables, nowMs),
+    findsDueJob(tables, nowMs, heartbeats.size > 0 ? laneReadsMax : Infinity),
     countOf(deadJobs.keys({ limit: deadMax, ...options.read })),
-    readHeartbeats(tables),
   ]);
   return {
     isPaused: paused !== undefined,
@@ -43,13 +43,13 @@ export async function statsOf(tables: Tables): Promise<QueueStats> {
   };
 }
 
-async function findsDueJob(tables: Tables, nowMs: number): Promise<boolean> {
+async function findsDueJob(tables: Tables, nowMs: number, readsMax: number): Promise<boolean> {
   if ((await countOf(tables.jobs.keys({ lt: stampOf(nowMs + 1), limit: 1, ...tables.options.read }))) > 0)
     return true;
   let reads = 0;
   for await (const heads of headsOfLanes(tables)) {
     if (heads.some((key) => timeOf(key) <= nowMs)) return true;
-    if ((reads += 1) === laneReadsMax) break;
+    if ((reads += 1) === readsMax) break;
   }
   return false;
 }

@@ -266,3 +266,35 @@ it('runs a repeating job in its group each time', async () => {
   await until(() => groups.length === 2);
   expect(groups).toEqual(['a', 'a']);
 });
+
+it('finds a due job behind many groups with delayed jobs, if there is no worker', async () => {
+  const { queue } = await embeddedQueue();
+  const delayed = (group: number) =>
+    Array.from({ length: 512 }, () => ({ data: 0, group: `${group}`, delayMs: 1e9 }));
+  await queue.addMany(Array.from({ length: 21 }, (_, group) => delayed(group)).flat());
+  expect(await queue.stats()).toMatchObject({ hasDueJobs: false });
+  await queue.add(0, { group: 'last' });
+  expect(await queue.stats()).toMatchObject({ hasDueJobs: true });
+});
+
+it('lists an ordered job that waits for its retry with the time of that retry', async () => {
+  const { queue, ports } = await embeddedQueue();
+  await queue.add(0, { id: 'a', group: 'a' });
+  queue.work(() => Promise.reject(new Error('down')), {
+    ...quiet,
+    groupConcurrency: 1,
+    backoffMs: () => 1e9,
+  });
+  await until(async () => (await queue.get('a'))?.state === 'delayed');
+  const [job] = await Array.fromAsync(queue.jobs());
+  expect(job!.dueAtMs).toBeGreaterThan(ports.clock.nowMs() + 1e8);
+});
+
+it('keeps a result for a keepIdMs that is longer than keepResultMs', async () => {
+  const { queue } = await embeddedQueue();
+  await queue.add(0, { id: 'a', keepResultMs: 1, keepIdMs: 1e9 });
+  queue.work(() => 'kept');
+  await queue.result('a');
+  await sleep(10);
+  expect(await queue.get('a')).toMatchObject({ state: 'done', result: 'kept' });
+});

@@ -37,8 +37,8 @@ const waitMsMax = 600;
 /** No block begins further ahead, because it is lost if its worker stops or runs out of jobs. */
 const horizonMs = 1_000;
 
-/** One handler changes the estimate of their time by this share of the difference. */
-const handlerWeight = 1 / 4;
+/** One measurement changes an estimate by this share of their difference. */
+const sampleWeight = 1 / 4;
 
 const retryMs = 250;
 
@@ -47,6 +47,9 @@ const pauseMsMax = 10_000;
 
 /** The stored time has a fixed width, so a full store accepts it. */
 const storedLength = 18;
+
+/** A worker crowds out the others if it gets this many times its share of the instants. */
+const crowdingFactor = 2;
 
 export class Pacer {
   readonly #options: PacerOptions;
@@ -58,6 +61,9 @@ export class Pacer {
   #claims = 0;
   #startsSinceBlock = 0;
   #lastInstantMs = 0;
+  #lastOwnInstantMs = 0;
+  /** About how many spacings lie between two blocks of this worker. */
+  #gap = 1;
   #leadMs = lead.minMs;
   #handlerMs: number | undefined;
   #isReserving = false;
@@ -72,6 +78,11 @@ export class Pacer {
     return Math.max(Math.floor(Math.max(blockMs, this.#leadMs) / this.#spacingMs), 1);
   }
 
+  /** Under a slow rate, the worker that is nearest to the store may get all instants. */
+  get crowdsOutOthers(): boolean {
+    return this.instantsPerBlock === 1 && this.#gap * crowdingFactor < this.#options.roster.size;
+  }
+
   /** Returns the store's time from which the next job may be claimed. It reserves instants, so call it only while a job waits. */
   nextClaimMs(): number {
     return this.#instant(this.#claims) - this.#leadMs;
@@ -79,7 +90,7 @@ export class Pacer {
 
   noteHandler(durationMs: number): void {
     this.#handlerMs ??= durationMs;
-    this.#handlerMs += (durationMs - this.#handlerMs) * handlerWeight;
+    this.#handlerMs += (durationMs - this.#handlerMs) * sampleWeight;
   }
 
   /** Counts a job that is being claimed. Returns a function that ends this, and does nothing when it is called again. */
@@ -134,7 +145,7 @@ export class Pacer {
     [this.#isReserving, this.#startsSinceBlock] = [true, 0];
     try {
       const block = await this.#reserveBlock(count);
-      this.#instants.push(...block);
+      if (block.length > 0) this.#accept(block);
       this.#leadMs = Math.min(
         Math.max(lead.latencies * (clock.monotonicMs() - beganMs), lead.minMs),
         lead.maxMs,
@@ -146,6 +157,14 @@ export class Pacer {
     }
     this.#isReserving = false;
     wake();
+  }
+
+  #accept(block: readonly number[]): void {
+    const gap = (block[0]! - this.#lastOwnInstantMs) / this.#spacingMs;
+    const gapMax = crowdingFactor * this.#options.roster.size;
+    this.#gap += (Math.min(gap, gapMax) - this.#gap) * sampleWeight;
+    this.#lastOwnInstantMs = block.at(-1)!;
+    this.#instants.push(...block);
   }
 
   /** Returns how many further instants the free places can use before they are lost. No other worker could use those. */

@@ -135,7 +135,7 @@ export class Scheduler {
 
   #nextInTurn(band: Band, atMs: number, places: number, plainSinceMs: number): Lane | undefined {
     while (band.reading.size < places) {
-      const lane = band.next(atMs, plainSinceMs, this.#pacer?.instantsPerBlock === 1);
+      const lane = band.next(atMs, plainSinceMs, this.#pacer?.crowdsOutOthers ?? false);
       if (lane === undefined) break;
       if (!band.isGranted(lane)) lane.group.isJoined = false;
       if (lane.hasJob) return lane;

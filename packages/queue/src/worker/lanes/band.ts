@@ -49,9 +49,9 @@ export class Band {
 
   /**
    * Returns the lane whose turn it is, or `undefined` if that is the turn of the plain jobs, or of nobody.
-   * Under a slow rate, one worker may get all starts. So it leaves no lane to the others for longer than the patience.
+   * A worker that gets the starts of the others under a rate also serves their lanes, whatever their distance.
    */
-  next(atMs: number, plainSinceMs: number, hasSlowRate: boolean): Lane | undefined {
+  next(atMs: number, plainSinceMs: number, crowdsOutOthers: boolean): Lane | undefined {
     if (this.#granted.size > 0) return headOf(this.#granted);
     const own = headOf(this.#own);
     const ownWaitMs = atMs - Math.min(own?.sinceMs ?? atMs, plainSinceMs);
@@ -60,7 +60,7 @@ export class Band {
     for (const [standing, line] of this.#others) {
       const lane = headOf(line);
       if (lane === undefined) continue;
-      const waitMs = hasSlowRate
+      const waitMs = crowdsOutOthers
         ? this.#timing.patienceMs + ownWaitMs
         : this.#patienceMs(standing, ownWaitMs);
       if (lane.sinceMs + waitMs < bestMs) [best, bestMs] = [lane, lane.sinceMs + waitMs];

@@ -1,0 +1,61 @@
+import { expect, it } from '@jest/globals';
+import { open } from '@kv/storage';
+import { createManualClock, createManualTimers, createSeededRandom } from '@kv/testing';
+
+import { Queue } from '../src/index.js';
+
+const range = (count: number) => Array.from({ length: count }, (_, index) => index);
+
+/** Opens a store in memory on a time that passes only with `pass`. Each `newQueue` stands for a process, whose timers may be late. */
+async function virtualStore() {
+  const clock = createManualClock({ nowMs: 1.8e12 });
+  const timers = createManualTimers(clock);
+  const store = await open(':memory:', {}, { clock, timers });
+  let seed = 0;
+  const newQueue = (lateMs = 0) =>
+    new Queue(store, 'mail', {
+      clock,
+      timers: { ...timers, after: (delayMs, callback) => timers.after(delayMs + lateMs, callback) },
+      random: createSeededRandom((seed += 1)),
+    });
+  return {
+    newQueue,
+    sleep: (ms: number) => new Promise<void>((resolve) => timers.after(ms, resolve)),
+    pass: (ms: number) => timers.advanceAsync(ms),
+    [Symbol.asyncDispose]: () => store.close(),
+  };
+}
+
+it.each([
+  { workers: 16, concurrency: 1, max: 100 },
+  { workers: 8, concurrency: 5, max: 200 },
+])('reaches a rate of $max with $workers workers whose few places are busy for long', async (load) => {
+  await using world = await virtualStore();
+  const { workers, concurrency, max } = load;
+  const adding = world.newQueue().addMany(range(3 * max).map((data) => ({ data })));
+  await Promise.all([adding, world.pass(1)]);
+  let starts = 0;
+  const handler = () => {
+    starts += 1;
+    return world.sleep(100);
+  };
+  range(workers).map(() => world.newQueue().work(handler, { concurrency, rate: { max, perMs: 1_000 } }));
+  await world.pass(1_000);
+  starts = 0;
+  await world.pass(1_000);
+  expect(starts).toBeGreaterThan(0.85 * max);
+  expect(starts).toBeLessThanOrEqual(max);
+});
+
+it('lets groups take turns under a slow rate, although one of many workers gets all starts', async () => {
+  await using world = await virtualStore();
+  const adding = world.newQueue().addMany(range(100).map((data) => ({ data, group: `${data % 5}` })));
+  await Promise.all([adding, world.pass(1)]);
+  const groups: unknown[] = [];
+  const rate = { max: 1, perMs: 1_000 };
+  for (const index of range(16))
+    world.newQueue(index === 0 ? 0 : 20).work((_, { group }) => groups.push(group), { rate });
+  await world.pass(22_000);
+  const lastRounds = groups.slice(-10).map(String).sort();
+  expect(lastRounds.join('')).toBe('0011223344');
+});
