@@ -60,7 +60,7 @@ it('operations with several rounds take the round trips that docs/internals/CLUS
       measure(surroundings, (zone) => surroundings.clientIn(zone, { zone }), { timed: withRounds, keys: 3 }),
   });
   expect(durationsMs).toEqual({
-    put: { x: [40], y: [40], z: [140] },
+    put: { x: [20], y: [20], z: [70] },
     increment: { x: [40], y: [60], z: [110] },
     update: { x: [60], y: [100], z: [200] },
     transaction: { x: [80], y: [120], z: [220] },
