@@ -13,6 +13,7 @@ export interface PacerOptions {
   readonly tables: Tables;
   readonly roster: Roster;
   readonly pauses: Sleeper;
+  readonly freeSlots: () => number;
   /** Is called when a job may be claimed earlier than was known. */
   readonly wake: () => void;
   readonly report: (error: unknown) => void;
@@ -36,6 +37,9 @@ const waitMsMax = 600;
 /** No block begins further ahead, because it is lost if its worker stops or runs out of jobs. */
 const horizonMs = 1_000;
 
+/** One measurement changes an estimate by this share of their difference. */
+const sampleWeight = 1 / 4;
+
 const retryMs = 250;
 
 /** The store's time may be corrected during a pause, so none is longer than this. */
@@ -43,6 +47,9 @@ const pauseMsMax = 10_000;
 
 /** The stored time has a fixed width, so a full store accepts it. */
 const storedLength = 18;
+
+/** A worker crowds out the others if it gets this many times its share of the instants. */
+const crowdingFactor = 2;
 
 export class Pacer {
   readonly #options: PacerOptions;
@@ -54,7 +61,11 @@ export class Pacer {
   #claims = 0;
   #startsSinceBlock = 0;
   #lastInstantMs = 0;
+  #lastOwnInstantMs = 0;
+  /** About how many spacings lie between two blocks of this worker. */
+  #gap = 1;
   #leadMs = lead.minMs;
+  #handlerMs: number | undefined;
   #isReserving = false;
 
   constructor({ max, perMs }: Rate, options: PacerOptions) {
@@ -67,9 +78,19 @@ export class Pacer {
     return Math.max(Math.floor(Math.max(blockMs, this.#leadMs) / this.#spacingMs), 1);
   }
 
+  /** Under a slow rate, the worker that is nearest to the store may get all instants. */
+  get crowdsOutOthers(): boolean {
+    return this.instantsPerBlock === 1 && this.#gap * crowdingFactor < this.#options.roster.size;
+  }
+
   /** Returns the store's time from which the next job may be claimed. It reserves instants, so call it only while a job waits. */
   nextClaimMs(): number {
     return this.#instant(this.#claims) - this.#leadMs;
+  }
+
+  noteHandler(durationMs: number): void {
+    this.#handlerMs ??= durationMs;
+    this.#handlerMs += (durationMs - this.#handlerMs) * sampleWeight;
   }
 
   /** Counts a job that is being claimed. Returns a function that ends this, and does nothing when it is called again. */
@@ -118,12 +139,13 @@ export class Pacer {
   async #reserve(): Promise<void> {
     const { tables, pauses, report, wake } = this.#options;
     const { clock } = tables.ports;
-    const count = Math.max(Math.min(2 * (this.#startsSinceBlock + this.#claims), this.instantsPerBlock), 1);
+    const wanted = 2 * (this.#startsSinceBlock + this.#claims);
+    const count = Math.max(Math.min(wanted, this.#usableInstants(), this.instantsPerBlock), 1);
     const beganMs = clock.monotonicMs();
     [this.#isReserving, this.#startsSinceBlock] = [true, 0];
     try {
       const block = await this.#reserveBlock(count);
-      this.#instants.push(...block);
+      if (block.length > 0) this.#accept(block);
       this.#leadMs = Math.min(
         Math.max(lead.latencies * (clock.monotonicMs() - beganMs), lead.minMs),
         lead.maxMs,
@@ -135,6 +157,23 @@ export class Pacer {
     }
     this.#isReserving = false;
     wake();
+  }
+
+  #accept(block: readonly number[]): void {
+    const gap = (block[0]! - this.#lastOwnInstantMs) / this.#spacingMs;
+    const gapMax = crowdingFactor * this.#options.roster.size;
+    this.#gap += (Math.min(gap, gapMax) - this.#gap) * sampleWeight;
+    this.#lastOwnInstantMs = block.at(-1)!;
+    this.#instants.push(...block);
+  }
+
+  /** Returns how many further instants the free places can use before they are lost. No other worker could use those. */
+  #usableInstants(): number {
+    const { freeSlots, roster } = this.#options;
+    const places = freeSlots() + this.#claims - this.#instants.length;
+    // With each job, a place falls behind its next instant by this time.
+    const lagMs = (this.#handlerMs ?? Infinity) + roster.latencyMs - places * this.#spacingMs;
+    return lagMs > 0 ? places * (1 + Math.floor(this.#lateMs / lagMs)) : Infinity;
   }
 
   /** The worker that reserves first after this pause gets the next block. */
