@@ -67,6 +67,16 @@ describe('a default write', () => {
       { layout: layouts.regions },
     ));
 
+  it.each([100, 300, 900])('takes the fast path on a quiet cluster, with pauses of %i ms', (pauseMs) =>
+    play(async ({ kv, sleep, paths }) => {
+      const taken = await paths(async () => {
+        for (const turn of range(6)) await sleep(pauseMs).then(() => kv.put(`key/${turn}`, ''));
+      });
+      // An answer brings no version if its coordinator's sync for that ends after those of the other owners.
+      expect(taken.fast).toBeGreaterThanOrEqual(5);
+    }),
+  );
+
   it('gets its version from a health check if its client seldom writes', () =>
     play(async ({ kv, sleep, paths }) => {
       for (const pauseMs of [3_000, 10_000, 60_000]) {

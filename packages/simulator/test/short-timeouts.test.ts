@@ -12,6 +12,8 @@ const operations: Record<string, (client: KvClient, key: string, timeoutMs: numb
   touch: (client, key, timeoutMs) => client.touch(key, { ttlMs: 60_000, timeoutMs }),
 };
 
+const defaultWrites = ['put', 'delete', 'linearizable'];
+
 describe('a timeout of one and a half times the latency', () => {
   it.each([
     { cause: 'far replicas', roundTripsMs: threeRegions, zone: 'z', syncMs: 0 },
@@ -32,7 +34,8 @@ describe('a timeout of one and a half times the latency', () => {
             await operations[name]!(client, `${beganAtMs}`, timeoutMs).catch((error: unknown) => {
               const { message } = error as Error;
               // The first write of an idle node takes longer than usual, because it also syncs a ceiling for its timestamps.
-              if (count > 0 || syncMs === 0)
+              // The first default write of a new client that gets so far still needs a ticket, and takes twice as long.
+              if (count >= Number(syncMs > 0) + Number(defaultWrites.includes(name)))
                 errors.push(`${name} ${count} within ${timeoutMs} ms: ${message}`);
             });
             timesMs.push(world.nowMs() - beganAtMs);

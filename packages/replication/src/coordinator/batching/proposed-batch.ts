@@ -4,6 +4,7 @@ import type { WriteAnswers } from '../../messages/answers.js';
 import type { ReplicaChannel, WriteRequest } from '../../messages/channel.js';
 import { isClean, notSent } from '../../messages/replies.js';
 import { versionBytes } from '../../messages/version-column.js';
+import { reserveAhead } from '../context.js';
 import { WriteBatch } from './write-batch.js';
 
 /**
@@ -22,6 +23,12 @@ export class ProposedBatch extends WriteBatch {
   /** The local replica begins to write late, so the other two usually make the quorum, with their syncs side by side. */
   protected override askedAtFirst(): number {
     return this.replicaSet.members.length;
+  }
+
+  protected override prepare(deadlineAtMs: number): void {
+    super.prepare(deadlineAtMs);
+    // After a pause the first timestamp needs a sync. It begins now, so that the answers can bring versions for the next writes.
+    reserveAhead(this.context);
   }
 
   override ask(member: number): void {
