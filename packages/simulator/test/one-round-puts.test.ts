@@ -158,9 +158,9 @@ describe('a default write', () => {
       expect(await puts()).toBe(before);
     }));
 
-  it('is sent as an update at once if its key has just had one', () =>
+  it('is sent as an update, and not with a ticket, if its key has just had one', () =>
     play(async ({ kv, other, cluster, paths }) => {
-      const tickets = () => cluster.machines.map(({ node }) => node!.coordinator.counters().reservations);
+      const tickets = () => cluster.machines.map(({ node }) => node!.coordinator.counters().ticketWrites);
       await other.increment('key');
       const before = tickets();
       expect(await paths(() => kv.put('key', '7'))).toEqual({ fast: 0, declined: 1 });
@@ -184,7 +184,7 @@ it.each([
     const all = range(clients).map(() => cluster.connect('near', {}));
     const putEach = () => Promise.all(all.map((kv, number) => kv.put(`key/${number}`, '')));
     const counts = () => cluster.machines.map(({ node }) => node!.coordinator.counters().fastWrites);
-    for (let turn = 0; turn < 4; turn += 1) await putEach();
+    for (let turn = 0; turn < 36; turn += 1) await putEach();
     const before = counts();
     await putEach();
     expect(counts().filter((count, index) => count > before[index]!)).toHaveLength(coordinators);

@@ -86,6 +86,9 @@ export const refusedBytesPerMs = 100;
 export const reserveShare = 1 / 4;
 export const reserveLatencies = 3;
 
+/** Without load and without a queue, the latency does not grow, so this many are enough. */
+export const steadyReserveLatencies = 1.5;
+
 /** The `retryAfterMs` of an operation that the client itself refuses as `overloaded`. */
 export const overloadedRetryMs = 50;
 

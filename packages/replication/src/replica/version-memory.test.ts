@@ -116,11 +116,14 @@ describe('an owner that is asked to recall a version', () => {
     expect(await recall(45)).toEqual(denial);
   });
 
-  it('allows for a promise that a purge has dropped', async () => {
-    const { engine, store, recall } = await setUp();
+  it('tells a promise that lies below the purge floor, and no other', async () => {
+    const { engine, store, promise, recall } = await setUp();
+    store(10);
+    promise(22);
     store(50);
     await engine.purging.enter(at(30));
-    expect(await recall(20)).toEqual({ firstPromise: at(20) });
+    expect(await recall(20)).toEqual({ firstPromise: at(22) });
+    expect(await recall(25)).toEqual(denial);
   });
 
   it.each(['restart', 'adoptView'] as const)('is unsure below its newest record after %s', async (event) => {

@@ -134,12 +134,13 @@ export class VersionMemory {
     this.#tags = tags;
   }
 
-  /** Returns the timestamp of the lowest promise from this version on, or Infinity. A purge may have dropped any promise below its floor. */
+  /** Returns the timestamp of the lowest promise from this version on, or Infinity. */
   #firstPromise(key: Uint8Array, keyHash: number, { timestamp }: Version): number {
     const { promises, purging } = this.#ports.engine;
-    if (purging.floor > timestamp) return timestamp;
-    let first = promises.get(key, keyHash)?.ballot.timestamp ?? 0;
-    if (first < timestamp) return Infinity;
+    const latest = promises.get(key, keyHash)?.ballot.timestamp ?? 0;
+    // This saves the search. A purge may have dropped a promise below its floor, but the ring still has that.
+    if (latest < timestamp && purging.floor <= timestamp) return Infinity;
+    let first = latest < timestamp ? Infinity : latest;
     const tags = this.#tags;
     for (let at = tags.indexOf(keyHash | 0); at >= 0; at = tags.indexOf(keyHash | 0, at + 1)) {
       const ballot = -this.#timestamps[at]!;

@@ -13,6 +13,7 @@ import {
   overloadedRetryMs,
   reserveLatencies,
   reserveShare,
+  steadyReserveLatencies,
 } from '../../limits/load.js';
 import { stallGraceMsMax } from '../../limits/retries.js';
 import { lateRequestBytesMin, narrowKeptMs } from '../../limits/slow-lines.js';
@@ -153,7 +154,9 @@ export class Overload {
     const slowestMs = window!.slowestMs(nowMs);
     // An update goes to a node without recent answers when its busy home is passed over. That node has to forward it, so it takes long.
     const isDetour = slowestMs === 0 && isUnderLoad && operation.isUpdate;
-    const neededMs = Math.min(isDetour ? Infinity : reserveLatencies * slowestMs, bounds.timeoutMs / 2);
+    // A write that has waited only for its key meets a slow node, but no growing queue.
+    const latencies = isUnderLoad || window!.waiting > 0 ? reserveLatencies : steadyReserveLatencies;
+    const neededMs = Math.min(isDetour ? Infinity : latencies * slowestMs, bounds.timeoutMs / 2);
     return leftMs + this.graceMs(operation, nowMs) < neededMs;
   }
 
