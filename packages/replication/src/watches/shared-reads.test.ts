@@ -3,7 +3,7 @@ import { createManualClock, createManualTimers } from '@kv/testing';
 import { type KeyName, nameOf } from '@kv/watch';
 
 import type { GetResult } from '../coordinator/requests.js';
-import { watchRestMs } from '../limits.js';
+import { watchReadLateMs, watchRestMs } from '../limits.js';
 import { SharedReads } from './shared-reads.js';
 
 const [asked, other] = ['asked', 'other'].map((key) => nameOf(Buffer.from(key))) as [KeyName, KeyName];
@@ -40,4 +40,14 @@ it('hands that notice on before a mark, even if the read never ends', () => {
   expect(noted).toEqual([]);
   reads.release();
   expect(noted).toEqual([asked]);
+});
+
+it('repeats a read whose requests were lost, and returns the result of the second', async () => {
+  const missing = { found: false } as GetResult;
+  const results = [new Promise<GetResult>(() => undefined), Promise.resolve(missing)];
+  const { timers, result } = noticeBeforeRead(() => results.shift()!);
+  timers.advance(watchReadLateMs - 1);
+  expect(results).toHaveLength(1);
+  timers.advance(1);
+  expect(await result).toBe(missing);
 });
