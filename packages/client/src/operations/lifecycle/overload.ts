@@ -154,8 +154,9 @@ export class Overload {
     const slowestMs = window!.slowestMs(nowMs);
     // An update goes to a node without recent answers when its busy home is passed over. That node has to forward it, so it takes long.
     const isDetour = slowestMs === 0 && isUnderLoad && operation.isUpdate;
-    // A write that has waited only for its key meets a slow node, but no growing queue.
-    const latencies = isUnderLoad || window!.waiting > 0 ? reserveLatencies : steadyReserveLatencies;
+    // A plain write that has waited only for its key meets a slow node, but no growing queue. Updates of a key cannot be merged so well.
+    const isSteady = !isUnderLoad && window!.waiting === 0 && !operation.isUpdate;
+    const latencies = isSteady ? steadyReserveLatencies : reserveLatencies;
     const neededMs = Math.min(isDetour ? Infinity : latencies * slowestMs, bounds.timeoutMs / 2);
     return leftMs + this.graceMs(operation, nowMs) < neededMs;
   }
