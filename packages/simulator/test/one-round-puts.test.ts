@@ -77,6 +77,20 @@ describe('a default write', () => {
     }),
   );
 
+  it('reaches the fast path even if its timeout is too short for a ticket', () =>
+    play(
+      async ({ cluster, paths }) => {
+        const kv = cluster.connect('near', {});
+        for (const turn of range(5)) await kv.get(`warm/${turn}`);
+        const taken = await paths(async () => {
+          for (const turn of range(6))
+            await kv.put(`key/${turn}`, '', { timeoutMs: 110 }).catch(() => undefined);
+        });
+        expect(taken.fast).toBeGreaterThanOrEqual(4);
+      },
+      { layout: layouts.regions },
+    ));
+
   it('gets its version from a health check if its client seldom writes', () =>
     play(async ({ kv, sleep, paths }) => {
       for (const pauseMs of [3_000, 10_000, 60_000]) {
