@@ -24,8 +24,5 @@ export { collectionOf, stringOf } from '../../redis/dist/values/value.js';
 export { checkUpdate } from '../../../packages/replication/dist/coordinator/check-request.js';
 export { checkCommit } from '../../../packages/replication/dist/coordinator/transactions/commit-request.js';
 export { keysIn, listOf } from '../../../packages/replication/dist/coordinator/transactions/status.js';
-export {
-  decodeReceipts,
-  encodeReceipts,
-} from '../../../packages/replication/dist/coordinator/updates/receipt.js';
+export { decodeReceipts, encodeReceipts } from '../../../packages/replication/dist/quorum/receipt.js';
 export { ReceiptRing } from '../../../packages/replication/dist/coordinator/updates/receipt-ring.js';

@@ -1,7 +1,7 @@
 import { hashesOfPartition, type HashRange, type StorageEngine } from '@kv/storage';
 
 import { remainderWeight } from '../limits.js';
-import type { KeyUsage } from './key-usage.js';
+import type { KeyUsage } from '../replica/key-usage.js';
 
 export interface HandPorts {
   readonly engine: Pick<StorageEngine, 'partitions' | 'readHashes'>;

@@ -5,7 +5,7 @@ import { nameOf, type WatchedEntry, type WatchPage } from '@kv/watch';
 
 import { entryOf } from '../coordinator/scans/page.js';
 import { scanPageBytesMax } from '../limits.js';
-import { newestRecord } from '../quorum/newest-record.js';
+import { newestRecord } from '../messages/newest-record.js';
 import { type Moment, type MomentPorts, takeMomentOfCut } from './moment.js';
 import { MomentImages } from './moment-images.js';
 

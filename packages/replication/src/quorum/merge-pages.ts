@@ -2,9 +2,9 @@
 import { type RecordView, viewRecords } from '@kv/storage';
 
 import { mergedPageBytesMax } from '../limits.js';
+import { compareHeld, newestRecord } from '../messages/newest-record.js';
 import type { ScanReply } from '../messages/replies.js';
 import { evidenceOf, type Repair } from './evidence.js';
-import { compareHeld, newestRecord } from './newest-record.js';
 import type { Ownership } from './ownership.js';
 
 export type PageReply = ScanReply & { readonly kind: 'page' };

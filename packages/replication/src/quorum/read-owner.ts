@@ -1,7 +1,7 @@
 import type { RecordHead, RecordView } from '@kv/storage';
 
+import { compareHeld } from '../messages/newest-record.js';
 import { heldBy, isShown, type ReadAnswer } from '../messages/replies.js';
-import { compareHeld } from './newest-record.js';
 
 /** One owner in the current round. */
 export interface ReadOwner {

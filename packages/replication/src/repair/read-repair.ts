@@ -1,8 +1,8 @@
-import type { Counters } from '../coordinator/counters.js';
 import { valueBytesMax } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
 import type { ReadyOptions } from '../options.js';
 import type { Evidence, Repair } from '../quorum/evidence.js';
+import type { Counters } from '../replica/counters.js';
 
 interface Surroundings {
   readonly counters: Counters;

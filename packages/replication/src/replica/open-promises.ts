@@ -2,10 +2,10 @@
 import { isStatusKey, type RangePage, type RecordView, type StorageEngine, viewRecords } from '@kv/storage';
 
 import { pagePromisesMax } from '../limits.js';
+import { isAbove } from '../messages/newest-record.js';
 import type { RangeOperation, ScanOperation } from '../messages/replica.js';
 import type { OpenPromises } from '../messages/replies.js';
 import { inOrder } from '../quorum/merge-pages.js';
-import { isAbove } from '../quorum/newest-record.js';
 import { anyTime } from '../repair/background.js';
 
 interface Page {

@@ -11,8 +11,8 @@ import { compareVersions, type Version } from '@kv/hlc';
 import { type ApplyResults, forEachStamp, hashKey, type RecordView } from '@kv/storage';
 
 import { rememberedVersionsMax } from '../limits.js';
+import { isAbove } from '../messages/newest-record.js';
 import type { Objection, RecallRequest, Recollection } from '../ports.js';
-import { isAbove } from '../quorum/newest-record.js';
 import { LocalGuard } from './local-guard.js';
 import type { LocalReplicaPorts } from './local-ports.js';
 import { isRecentPromise } from './local-promises.js';

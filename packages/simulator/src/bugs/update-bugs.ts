@@ -35,7 +35,7 @@ export const updateBugs: readonly DeliberateBug[] = [
     checker: 'compare-and-set',
     profile: 'updates-calm',
     ...replacing({
-      file: 'replication/coordinator/updates/update.js',
+      file: 'replication/quorum/update.js',
       code: 'isPresent(condition, value)',
       instead: 'value !== undefined',
     }),

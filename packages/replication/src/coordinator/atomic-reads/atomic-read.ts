@@ -10,12 +10,12 @@
 import { KvError, toKvError } from '@kv/errors';
 import { compareVersions, physicalMs, type Timestamp } from '@kv/hlc';
 
+import { travelMs } from '../../replica/travel.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
 import { latestTime, reportDefect, serverTime } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
-import { travelMs } from '../travel.js';
 import type { Holds, OwnHold } from './holds.js';
 import { holdRoundTrips, laterHoldGrowth, roundsBeforeHold, slowLooksMs } from './limits.js';
 import { ReadRound } from './read-round.js';

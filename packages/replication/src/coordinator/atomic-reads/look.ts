@@ -2,13 +2,13 @@
 import { plusMs } from '@kv/hlc';
 
 import { roundResendMs } from '../../limits.js';
+import { travelMs } from '../../replica/travel.js';
 import type { Batcher } from '../batching/batcher.js';
 import { promised, started } from '../caller.js';
 import { serverTime } from '../context.js';
 import { Read } from '../reads/read.js';
 import type { GetResult } from '../requests.js';
 import { runStep } from '../transactions/status.js';
-import { travelMs } from '../travel.js';
 import { absence, type KeyToRead, type Sighting } from './sighting.js';
 
 /** The id of a look lies this far ahead, so that it waits for every transaction and closes none (rule *Blocked keys*). */

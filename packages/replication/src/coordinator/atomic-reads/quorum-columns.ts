@@ -7,14 +7,14 @@ import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
 import { roundResendMs } from '../../limits.js';
 import { type ReadAnswers, sameAnswer } from '../../messages/answers.js';
+import { isAbove } from '../../messages/newest-record.js';
 import { heldBy, isShown, notSent } from '../../messages/replies.js';
 import { countOwners } from '../../quorum/consistency-level.js';
 import { incarnationOf, Incarnations } from '../../quorum/incarnations.js';
-import { isAbove } from '../../quorum/newest-record.js';
+import { travelMs } from '../../replica/travel.js';
 import type { ReplicaSet } from '../batching/replica-set.js';
 import { type Context, readTime, requiredFor } from '../context.js';
 import { wallClockMs } from '../reads/stale-time.js';
-import { travelMs } from '../travel.js';
 import { absence, type Sighting } from './sighting.js';
 
 export interface ColumnQuestion {

@@ -14,7 +14,7 @@ import {
 } from '@kv/storage';
 
 import { recordsReturnedMax } from '../../limits.js';
-import { isAbove } from '../../quorum/newest-record.js';
+import { isAbove } from '../../messages/newest-record.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { ReplicaSet } from '../batching/replica-set.js';
 import type { Context } from '../context.js';

@@ -3,8 +3,8 @@ import { isExpired, type RecordView } from '@kv/storage';
 
 import { type ReadAnswers, sameAnswer } from '../../messages/answers.js';
 import type { ReadRequest, ReplicaChannel } from '../../messages/channel.js';
+import { isAbove } from '../../messages/newest-record.js';
 import { notSent, type ReadAnswer } from '../../messages/replies.js';
-import { isAbove } from '../../quorum/newest-record.js';
 import { type Context, holdersFor, latestTime, readTime, serverTime } from '../context.js';
 import type { Comparisons } from '../reads/comparisons.js';
 import type { Read } from '../reads/read.js';

@@ -7,8 +7,8 @@
  */
 import { hasCode } from '@kv/errors';
 
+import type { Room } from '../../quorum/update.js';
 import { type Context, partitionOfKey } from '../context.js';
-import type { Room } from '../updates/update.js';
 import type { CommitKey } from './commit-request.js';
 
 /** The written keys of a commit, with the length of each value that it replaces. */

@@ -2,10 +2,10 @@
 import { physicalMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import type { RecordHead, RecordView } from '@kv/storage';
 
+import { compareHeld, newestRecord } from '../../messages/newest-record.js';
 import { heldBy, type ReadReply } from '../../messages/replies.js';
 import type { Decisions } from '../../quorum/decisions.js';
-import { compareHeld, newestRecord } from '../../quorum/newest-record.js';
-import { type KeyState, stateOf, tombstoneOf } from './update.js';
+import { type KeyState, stateOf, tombstoneOf } from '../../quorum/update.js';
 
 export interface BaseEvidence {
   /** The replies of the quorum that promised the ballot. */

@@ -3,11 +3,11 @@ import { compareVersions, type Version } from '@kv/hlc';
 
 import { uncertainError } from '../../errors.js';
 import { sameBytes } from '../../quorum/previous-record.js';
+import type { KeyState, UpdateRequest } from '../../quorum/update.js';
 import type { Caller, RunningOperation } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
 import { type Context, serverTime } from '../context.js';
 import type { CallOptions, GetResult, PreviousValue, WriteResult } from '../requests.js';
-import type { KeyState, UpdateRequest } from './update.js';
 
 export function queueRead(
   context: Context,

@@ -1,12 +1,12 @@
 import { KvError } from '@kv/errors';
 
 import { updateError } from '../../errors.js';
+import type { UpdateRequest, UpdateResult } from '../../quorum/update.js';
 import type { Caller } from '../caller.js';
 import type { Context } from '../context.js';
 import { remarkOnSickOwners } from '../health.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
-import type { UpdateRequest, UpdateResult } from './update.js';
 
 /** An update that has joined the queue of its key. It holds the caller, the deadline, and the outcome that a failure would have. */
 export class QueuedUpdate extends Operation<never, never, UpdateResult> {

@@ -3,7 +3,7 @@ import type { Version } from '@kv/hlc';
 import { hashKey } from '@kv/storage';
 
 import { receiptsMax } from '../../limits.js';
-import { decodeReceipts, encodeReceipts } from './receipt.js';
+import { decodeReceipts, encodeReceipts } from '../../quorum/receipt.js';
 import { ReceiptRing } from './receipt-ring.js';
 
 const key = Buffer.from('k');

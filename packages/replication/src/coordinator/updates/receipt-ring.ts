@@ -2,7 +2,7 @@ import { KvError } from '@kv/errors';
 import { compareVersions, isTimestamp, type Version } from '@kv/hlc';
 
 import { batchOperationsMax, receiptsMax } from '../../limits.js';
-import { idHashAt, receiptBytes, receiptOffsets, versionAt, viewOf } from './receipt.js';
+import { idHashAt, receiptBytes, receiptOffsets, versionAt, viewOf } from '../../quorum/receipt.js';
 
 /** Asks a member to follow the parents of a key's versions, down to the lower bound (rule *Tracing*). */
 export interface TraceRequest {

@@ -11,7 +11,7 @@ import {
   type Update,
   type UpdateRequest,
   type UpdateResult,
-} from './update.js';
+} from '../../quorum/update.js';
 
 export interface Run<Caller> {
   /** The state after the last update. */

@@ -2,10 +2,10 @@
 import type { Timestamp, Version } from '@kv/hlc';
 
 import { untimedError } from '../../errors.js';
+import type { Step } from '../../quorum/update.js';
 import { type Context, issueTimestamp, type TimestampRange, unbound, versionOf } from '../context.js';
 import { countRefusal, type TimestampResult } from '../writes/timestamp-issuer.js';
 import type { QueuedUpdate } from './queued-update.js';
-import type { Step } from './update.js';
 
 export interface Timestamps {
   /** The steps are in the order of their versions. */

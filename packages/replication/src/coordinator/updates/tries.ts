@@ -1,9 +1,9 @@
 /** The changed records that one batch has sent, and what a later base says about them (rule *Update retries*). */
 import { compareVersions, type Version } from '@kv/hlc';
 
+import { traitsOf } from '../../quorum/update.js';
 import type { QueuedUpdate } from './queued-update.js';
 import type { Run } from './run-updates.js';
-import { traitsOf } from './update.js';
 
 export type Try = Run<QueuedUpdate>;
 

@@ -3,7 +3,7 @@ import { KvError } from '@kv/errors';
 import { createHybridLogicalClock, plusMs, type Timestamp, timestampOf } from '@kv/hlc';
 import { createManualClock } from '@kv/testing';
 
-import { createCounters } from '../counters.js';
+import { createCounters } from '../../replica/counters.js';
 import { countRefusal, createTimestampIssuer } from './timestamp-issuer.js';
 
 const startMs = 1_780_000_000_000;

@@ -3,7 +3,7 @@ import type { HybridLogicalClock, Timestamp } from '@kv/hlc';
 
 import { type Decisions, soundDecisions } from '../../quorum/decisions.js';
 import type { TimestampRefusal } from '../../quorum/failure.js';
-import type { Counters } from '../counters.js';
+import type { Counters } from '../../replica/counters.js';
 
 /**
  * Issues the timestamps of this process's writes. The durable ceiling covers each of them, so they may leave the process.

@@ -8,7 +8,7 @@
 import { type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 import { hashKey } from '@kv/storage';
 
-import { operationIdBytes } from '../../limits.js';
+import { operationIdBytes } from '../limits.js';
 import { addsToCounter, type AppliedStep, type KeyState, type UpdateRequest } from './update.js';
 
 export interface Receipt {

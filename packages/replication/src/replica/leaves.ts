@@ -5,8 +5,8 @@
 import { copyHead, headOf, recordHeadBytes, type RecordView, wholeBytesOf } from '@kv/storage';
 import { nameOf } from '@kv/watch';
 
+import { compareHeld } from '../messages/newest-record.js';
 import type { Differences } from '../messages/replies.js';
-import { compareHeld } from '../quorum/newest-record.js';
 
 export function leafSums(records: readonly RecordView[], leaves: number): Uint32Array {
   const sums = new Uint32Array(leaves);
