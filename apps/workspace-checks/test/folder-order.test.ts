@@ -15,6 +15,7 @@ describe.each([
   { source: 'apps/node/src/', heading: 'The folders of the node', depth: 1 },
   { source: 'packages/client/src/', heading: 'The folders of the client', depth: 2 },
   { source: 'apps/redis/src/', heading: 'The folders of the gateway', depth: 1 },
+  { source: 'packages/replication/src/', heading: 'The folders of replication', depth: 1 },
   { source: 'packages/storage/src/', heading: 'The folders of the storage engine', depth: 1 },
 ])('the folders in $source', ({ source, heading, depth }) => {
   const folderOf = (path: string) => path.split('/').slice(0, -1).slice(0, depth).join('/') || undefined;

@@ -6,7 +6,7 @@ import { hashKey, partitionOfHash } from '@kv/storage';
 import { promised } from '../src/coordinator/caller.js';
 import type { KeyBounds, RangeResult } from '../src/index.js';
 import { keyBytesMax } from '../src/limits.js';
-import { anyTime } from '../src/repair/background.js';
+import { anyTime } from '../src/replica/times.js';
 import { bytes, createCluster, inTime } from './model/cluster.js';
 import { createCommittingCluster } from './model/committing-cluster.js';
 import { prefix } from './model/watching-cluster.js';

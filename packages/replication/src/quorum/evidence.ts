@@ -1,18 +1,8 @@
 import type { Timestamp } from '@kv/hlc';
 import type { RecordView } from '@kv/storage';
 
-import type { Incarnation, ReplyFacts } from '../messages/replies.js';
+import type { Evidence, Incarnation, ReplyFacts } from '../messages/replies.js';
 import { incarnationOf } from './incarnations.js';
-
-/**
- * Says where records that are passed on were seen (rule *Evidence*). A record below a replica's floor may have been deleted and purged
- * since. So the replica takes it only from a source that had entered the same round, and whose incarnation still counts.
- */
-export interface Evidence {
-  /** The lowest floor that a source had before it looked at the records. */
-  readonly purgeFloor: Timestamp;
-  readonly sources: readonly Incarnation[];
-}
 
 /** A record that these members lack. */
 export interface Repair {

@@ -18,12 +18,12 @@ import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
 import { compareHeld, isAbove, newestRecord, versionsClash } from '../messages/newest-record.js';
-import { heldBy, isShown, promiseOf, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
+import { type Evidence, heldBy, isShown, promiseOf, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
 import type { JointOwners } from '../ports.js';
 import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
 import { type Decisions, soundDecisions } from './decisions.js';
-import { type Evidence, evidenceOf } from './evidence.js';
+import { evidenceOf } from './evidence.js';
 import { type Failure, judgeFailure } from './failure.js';
 import { incarnationOf, Incarnations, type Telling } from './incarnations.js';
 import { holds, isSilent, type ReadOwner, replied, silentOwner } from './read-owner.js';

@@ -1,7 +1,8 @@
 import { valueBytesMax } from '../limits.js';
 import type { ReplicaChannel } from '../messages/channel.js';
+import type { Evidence } from '../messages/replies.js';
 import type { ReadyOptions } from '../options.js';
-import type { Evidence, Repair } from '../quorum/evidence.js';
+import type { Repair } from '../quorum/evidence.js';
 import type { Counters } from '../replica/counters.js';
 
 interface Surroundings {

@@ -6,7 +6,7 @@ import { isAbove } from '../messages/newest-record.js';
 import type { RangeOperation, ScanOperation } from '../messages/replica.js';
 import type { OpenPromises } from '../messages/replies.js';
 import { inOrder } from '../quorum/merge-pages.js';
-import { anyTime } from '../repair/background.js';
+import { anyTime } from './times.js';
 
 interface Page {
   readonly records: readonly RecordView[];

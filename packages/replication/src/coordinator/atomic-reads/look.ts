@@ -2,10 +2,10 @@
 import { plusMs } from '@kv/hlc';
 
 import { roundResendMs } from '../../limits.js';
+import { serverTime } from '../../replica/times.js';
 import { travelMs } from '../../replica/travel.js';
 import type { Batcher } from '../batching/batcher.js';
 import { promised, started } from '../caller.js';
-import { serverTime } from '../context.js';
 import { Read } from '../reads/read.js';
 import type { GetResult } from '../requests.js';
 import { runStep } from '../transactions/status.js';

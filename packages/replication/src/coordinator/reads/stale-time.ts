@@ -9,7 +9,8 @@ import { physicalMs } from '@kv/hlc';
 import { isExpired, type RecordHead } from '@kv/storage';
 
 import { staleTimeMsMax } from '../../limits.js';
-import { type Context, serverTime } from '../context.js';
+import { serverTime } from '../../replica/times.js';
+import type { Context } from '../context.js';
 
 /**
  * Returns whether one of the records that a read found alive had expired, by this member's wall clock, before the read began

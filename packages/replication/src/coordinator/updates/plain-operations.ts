@@ -4,9 +4,10 @@ import { compareVersions, type Version } from '@kv/hlc';
 import { uncertainError } from '../../errors.js';
 import { sameBytes } from '../../quorum/previous-record.js';
 import type { KeyState, UpdateRequest } from '../../quorum/update.js';
+import { serverTime } from '../../replica/times.js';
 import type { Caller, RunningOperation } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
-import { type Context, serverTime } from '../context.js';
+import type { Context } from '../context.js';
 import type { CallOptions, GetResult, PreviousValue, WriteResult } from '../requests.js';
 
 export function queueRead(

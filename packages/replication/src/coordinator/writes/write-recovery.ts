@@ -13,9 +13,10 @@ import { compareVersions, zeroTimestamp } from '@kv/hlc';
 
 import { uncertainError } from '../../errors.js';
 import type { RecallRequest, Recollection } from '../../ports.js';
+import { serverTime } from '../../replica/times.js';
 import type { Caller, RunningOperation } from '../caller.js';
 import type { CheckedWrite } from '../check-request.js';
-import { type Context, ownersOf, partitionOfKey, requiredFor, serverTime } from '../context.js';
+import { type Context, ownersOf, partitionOfKey, requiredFor } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions, WriteResult } from '../requests.js';
 import { ExpiredTicket } from './expired-ticket.js';
