@@ -2,8 +2,8 @@
 // No dependencies: this runs before anything is installed. What follows the version check is loaded after it,
 // because an old Node might not even parse it.
 //
-// The scripts in package.json begin with `set _=; node() { exec node "$@"; } &&`, which both kinds of shell accept. A Unix shell
-// then replaces itself with Node; Debian's sh would otherwise stay in between, and swallow the signals that npm passes on.
+// The scripts that can run for ever begin with `set _=; node() { exec node "$@"; } &&`, which both kinds of shell accept. A Unix
+// shell then replaces itself with Node; Debian's sh would otherwise stay in between, and swallow the signals that npm passes on.
 // cmd.exe has no `exec`, and takes everything before `&&` as the value of an unused variable.
 import { readFileSync } from 'node:fs';
 

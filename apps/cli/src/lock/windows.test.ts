@@ -9,8 +9,6 @@ import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { runCommand } from './run-command.js';
 import { isWindows } from './windows.js';
 
-const itOutsideWine = process.env['WINEPREFIX'] === undefined ? it : it.skip;
-
 (isWindows ? describe : describe.skip)('a batch file under kv lock (needs Windows)', () => {
   let directory: string;
   let stop: AbortController;
@@ -43,9 +41,7 @@ const itOutsideWine = process.env['WINEPREFIX'] === undefined ? it : it.skip;
     expect(await run(process.execPath, '-e', '0', 'a\nb')).toBe(0);
   });
 
-  itOutsideWine(
-    'ends with its descendants when the lock is lost (needs taskkill /t, which Wine lacks)',
-    async () => {
+  it('ends with its descendants when the lock is lost', async () => {
       const server = createServer().listen(0, '127.0.0.1').unref();
       await once(server, 'listening');
       await writeScript(`require('net').connect(${(server.address() as AddressInfo).port}, '127.0.0.1');`);
@@ -56,6 +52,5 @@ const itOutsideWine = process.env['WINEPREFIX'] === undefined ? it : it.skip;
       expect(await running).not.toBe(0);
       // The server closes only when the script's connection has ended.
       await once(server.close(), 'close');
-    },
-  );
+  });
 });
