@@ -1,3 +1,20 @@
+/**
+ * The put in one round (rule *Fast path*). A ticket costs a round, in which a quorum shows that it has nothing above the new version. Here
+ * the client proposes a version that it got in advance, and the owners check it while they store it. `write.ts` moves a write through
+ * these states, and this file sends its messages:
+ *
+ *     proposed ── the local replica has something above it ──> declined: the answer brings a ticket for a second try
+ *        └─> unproven: sent to the other owners
+ *               ├─ one of them has stored it ────────────────> proven: the local replica gets it, and it goes on as a ticket
+ *               ├─ all of them say that they have not ───────> declined
+ *               └─ an answer is missing ─────────────────────> recovered: `write-recovery.ts` finds out which of the two it is
+ *
+ * 1. A proven version lies above every write that had ended before this one began. The local replica and the owner that has stored it are
+ *    a quorum, and neither had anything above it.
+ * 2. No replica holds a version that is not proven, because the local replica stores it last. So reads, ballots and repairs treat it like
+ *    any other, and a write that gets another version has never been read under the first.
+ * 3. No answer counts towards the write's quorum until its version is proven.
+ */
 import { viewRecords } from '@kv/storage';
 
 import type { WriteAnswers } from '../../messages/answers.js';
@@ -8,11 +25,8 @@ import { reserveAhead } from '../context.js';
 import { WriteBatch } from './write-batch.js';
 
 /**
- * A batch of writes whose proposed versions lie above the local replica's records (rule *Fast path*). They go to the other owners first. An
- * owner that stores one has nothing above it either, which proves it. Only then does the local replica get it, as a ticket.
- *
- * So no replica ever holds a version that is not as good as a ticket. The held owners are written to once, with the records that are
- * proven by then, and answer `notSent` for the rest.
+ * Sends proposed versions to the other owners first. The held owners are written to once, with the records that are proven by then, and
+ * answer `notSent` for the rest.
  */
 export class ProposedBatch extends WriteBatch {
   /** The owners that get only proven records. A sick one is among them, because its silence would leave a version in doubt. */
