@@ -42,15 +42,15 @@ import { isWindows } from './windows.js';
   });
 
   it('ends with its descendants when the lock is lost', async () => {
-      const server = createServer().listen(0, '127.0.0.1').unref();
-      await once(server, 'listening');
-      await writeScript(`require('net').connect(${(server.address() as AddressInfo).port}, '127.0.0.1');`);
-      const running = run('job');
-      const [socket] = (await once(server, 'connection')) as [Socket];
-      socket.on('error', () => undefined).resume();
-      stop.abort();
-      expect(await running).not.toBe(0);
-      // The server closes only when the script's connection has ended.
-      await once(server.close(), 'close');
+    const server = createServer().listen(0, '127.0.0.1').unref();
+    await once(server, 'listening');
+    await writeScript(`require('net').connect(${(server.address() as AddressInfo).port}, '127.0.0.1');`);
+    const running = run('job');
+    const [socket] = (await once(server, 'connection')) as [Socket];
+    socket.on('error', () => undefined).resume();
+    stop.abort();
+    expect(await running).not.toBe(0);
+    // The server closes only when the script's connection has ended.
+    await once(server.close(), 'close');
   });
 });

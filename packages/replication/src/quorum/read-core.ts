@@ -18,7 +18,14 @@ import { isExpired, type RecordHead, type RecordView } from '@kv/storage';
 
 import { readRoundsMax } from '../limits.js';
 import { compareHeld, isAbove, newestRecord, versionsClash } from '../messages/newest-record.js';
-import { type Evidence, heldBy, isShown, promiseOf, type ReadAnswer, type WriteAnswer } from '../messages/replies.js';
+import {
+  type Evidence,
+  heldBy,
+  isShown,
+  promiseOf,
+  type ReadAnswer,
+  type WriteAnswer,
+} from '../messages/replies.js';
 import type { JointOwners } from '../ports.js';
 import { countOwners } from './consistency-level.js';
 import type { Core, OperationEvent } from './core.js';
