@@ -18,7 +18,7 @@ import type { Timers } from '../../ports.js';
 import { Claim, type Holder, isTransient, mayHaveApplied, type Refusal } from './claim.js';
 import { HeldLock, type Lock } from './held-lock.js';
 import { type LockState, watchHolders } from './holders.js';
-import { Line } from './line.js';
+import { Line } from './lock-queue.js';
 import { type LockCall, lockCallOf } from './lock-call.js';
 import { LockKeys } from './lock-keys.js';
 import { idOf, isFromLine, isVacancy, newLockValue } from './lock-value.js';

@@ -30,7 +30,7 @@ import type { ResumingWatches } from '../watches/resuming-watches.js';
 import { type Claim, type Holder, isTransient, type Refusal } from './claim.js';
 import { EntryWatch } from './entry-watch.js';
 import { type KnownPermit, KnownPermits } from './known-permits.js';
-import { Line, type LinePorts, type Place } from './line.js';
+import { Line, type LinePorts, type Place } from './lock-queue.js';
 import type { LockKeys } from './lock-keys.js';
 import { idOf, isFromLine, isVacancy } from './lock-value.js';
 

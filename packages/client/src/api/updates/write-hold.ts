@@ -2,7 +2,7 @@ import type { WriteHold } from '@kv/arguments';
 
 import { heldCallTimeShareMax, lineTimeShareMax } from '../../limits/load.js';
 import type { AttemptPorts } from '../../operations/lifecycle/attempt-ports.js';
-import type { Operation } from '../../operations/ordering/key-line.js';
+import type { Operation } from '../../operations/ordering/key-queue.js';
 import type { HeldLine } from '../../operations/ordering/key-order.js';
 
 /** Holds back the client's own writes of some keys for one attempt of `update` or `transaction` (protocol rule *Held writes*). */

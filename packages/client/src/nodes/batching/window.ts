@@ -22,7 +22,7 @@ import {
 } from '../../limits/load.js';
 import { narrowGrowthMs, narrowKeptMs } from '../../limits/slow-lines.js';
 import type { SystemPorts } from '../../ports.js';
-import { type Placed, WaitingLine } from './waiting-line.js';
+import { type Placed, WaitingLine } from './waiting-queue.js';
 
 export interface Windowed extends Placed {
   readonly bytes: number;

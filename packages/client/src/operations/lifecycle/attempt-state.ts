@@ -1,7 +1,7 @@
 import type { KvError } from '@kv/errors';
 
 import { attemptLatencies, fewAttempts } from '../../limits/retries.js';
-import type { Place } from '../../nodes/batching/waiting-line.js';
+import type { Place } from '../../nodes/batching/waiting-queue.js';
 import type { Window } from '../../nodes/batching/window.js';
 import type { Contact } from '../../nodes/health/member.js';
 import { Pair, type PairOwner, type PairVerdict, type Question } from '../fan-out/two-owners.js';

@@ -5,7 +5,7 @@
 import type { KvError } from '@kv/errors';
 import { ConsistencyLevel } from '@kv/proto';
 
-import type { KeyLine, LineBlockage, Operation, Turn } from './key-line.js';
+import type { KeyLine, LineBlockage, Operation, Turn } from './key-queue.js';
 
 /** A replica does not answer a write at ALL, or the nodes' clocks do not agree on a time to live. */
 type Obstacle = 'missing-replica' | 'disputed-clocks';

@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { type Placed, WaitingLine } from './waiting-line.js';
+import { type Placed, WaitingLine } from './waiting-queue.js';
 
 it('a write with a late deadline does not keep earlier writes from overtaking reads', () => {
   const line = new WaitingLine<Placed & { readonly name: string }>();
