@@ -13,9 +13,9 @@ export interface Turn {
   readonly deadlineMs: number;
   /** True while the command is tried again in place of a `TRYAGAIN`. That ends with its time to wait, and with its connection. */
   readonly mayWait: boolean;
-  wakeWhenFirst(queue: Sleeper): void;
+  wakeWhenFirst(waiter: Waiter): void;
 }
 
-export interface Sleeper {
+export interface Waiter {
   wake(): void;
 }

@@ -1,5 +1,5 @@
 import type { Epilogue, RenewableTurn } from '../commands/step.js';
-import type { Sleeper } from '../commands/turn.js';
+import type { Waiter } from '../commands/turn.js';
 import {
   answerWithinMs,
   copiedBytesMax,
@@ -222,7 +222,7 @@ export class Slot implements RenewableTurn {
    * for one reply to each queued command.
    */
   errorCopies = 0;
-  #sleepers: Set<Sleeper> | undefined;
+  #waiters: Set<Waiter> | undefined;
 
   constructor(
     readonly pipeline: Pipeline,
@@ -261,11 +261,11 @@ export class Slot implements RenewableTurn {
     this.pipeline.renew(this);
   }
 
-  wakeWhenFirst(sleeper: Sleeper): void {
-    (this.#sleepers ??= new Set()).add(sleeper);
+  wakeWhenFirst(waiter: Waiter): void {
+    (this.#waiters ??= new Set()).add(waiter);
   }
 
   wake(): void {
-    for (const sleeper of this.#sleepers ?? []) sleeper.wake();
+    for (const waiter of this.#waiters ?? []) waiter.wake();
   }
 }

@@ -1,4 +1,4 @@
-import type { Sleeper, Turn } from '../commands/turn.js';
+import type { Waiter, Turn } from '../commands/turn.js';
 
 /**
  * Orders the commands of a transaction on several keys, which all share one turn in the pipeline. This makes a delete wait for the earlier
@@ -10,7 +10,7 @@ export class TransactionOrder {
   readonly #hasEnded: boolean[];
   /** The index of the first step that has not finished. */
   #first = 0;
-  readonly #sleepers = new Map<number, Set<Sleeper>>();
+  readonly #waiters = new Map<number, Set<Waiter>>();
 
   /** @param positions the position of each step, in ascending order */
   constructor(outer: Turn, positions: readonly number[]) {
@@ -27,20 +27,20 @@ export class TransactionOrder {
     return this.#positions[this.#first] === position;
   }
 
-  wakeWhenFirst(position: number, sleeper: Sleeper): void {
-    if (this.isFirst(position) && !this.#outer.isFirst) this.#outer.wakeWhenFirst(sleeper);
-    else this.#sleepers.set(position, (this.#sleepers.get(position) ?? new Set<Sleeper>()).add(sleeper));
+  wakeWhenFirst(position: number, waiter: Waiter): void {
+    if (this.isFirst(position) && !this.#outer.isFirst) this.#outer.wakeWhenFirst(waiter);
+    else this.#waiters.set(position, (this.#waiters.get(position) ?? new Set<Waiter>()).add(waiter));
   }
 
   end(step: number): void {
     this.#hasEnded[step] = true;
     while (this.#hasEnded[this.#first] === true) this.#first += 1;
     const position = this.#positions[this.#first] ?? -1;
-    const sleepers = this.#sleepers.get(position) ?? [];
-    this.#sleepers.delete(position);
-    for (const sleeper of sleepers) {
-      if (this.#outer.isFirst) sleeper.wake();
-      else this.#outer.wakeWhenFirst(sleeper);
+    const waiters = this.#waiters.get(position) ?? [];
+    this.#waiters.delete(position);
+    for (const waiter of waiters) {
+      if (this.#outer.isFirst) waiter.wake();
+      else this.#outer.wakeWhenFirst(waiter);
     }
   }
 }
@@ -68,7 +68,7 @@ class InnerTurn implements Turn {
     return this.outer.mayWait;
   }
 
-  wakeWhenFirst(sleeper: Sleeper): void {
-    this.order.wakeWhenFirst(this.position, sleeper);
+  wakeWhenFirst(waiter: Waiter): void {
+    this.order.wakeWhenFirst(this.position, waiter);
   }
 }

@@ -4,12 +4,12 @@
  * connection on one key keep their order, and commands on hot keys do not compete. A job waits only for running batches and earlier jobs,
  * unless it stands back, so none starves. Reads and plain SETs on a key without a queue need none (`lone-job.ts`).
  */
-import type { Sleeper } from '../commands/turn.js';
+import type { Waiter } from '../commands/turn.js';
 import { joinedKeysMax } from '../limits.js';
 import type { ErrorReply } from '../resp/reply.js';
 import type { Job } from './job.js';
 
-export interface KeyQueue extends Sleeper {
+export interface KeyQueue extends Waiter {
   readonly name: string;
   /** The jobs are in the order of their numbers. */
   waiting: QueuedJob[];

@@ -2,7 +2,7 @@ import type { Plan } from '../commands/step.js';
 import { operationMsMin, pipelinedKeysMax } from '../limits.js';
 import type { Client, Clock } from '../ports.js';
 
-export interface Waiter {
+export interface ThrottleWaiter {
   isReady(): boolean;
   readonly resume: () => void;
 }
@@ -21,7 +21,7 @@ export class Throttle {
   readonly #client: Client;
   readonly #clock: Clock;
   /** A waiter that has had its turn and must wait again goes to the end. */
-  readonly #waiters = new Set<Waiter>();
+  readonly #waiters = new Set<ThrottleWaiter>();
   readonly #lanes = new Map<number, Lane>();
   #awaitsDrain = false;
 
@@ -61,7 +61,7 @@ export class Throttle {
   }
 
   /** The waiter is asked when the client has drained, when a lane has room again, and at each sweep. */
-  wait(waiter: Waiter): void {
+  wait(waiter: ThrottleWaiter): void {
     this.#waiters.add(waiter);
     if (this.#awaitsDrain || !this.#client.needsDrain) return;
     this.#awaitsDrain = true;

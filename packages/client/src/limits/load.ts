@@ -125,17 +125,17 @@ export const groupPutsMax = windowFirst / 2;
  */
 export const groupBytesMax = 64 * 1024;
 
-/** In a key's line of at most this many calls, a read ends a run of writes, so that it sees no later write. */
-export const shortLineMax = 8;
+/** In a key's queue of at most this many calls, a read ends a run of writes, so that it sees no later write. */
+export const shortKeyQueueMax = 8;
 
 /**
- * The line of a key is sent one run at a time, while it has at most this many runs. A longer line is sent at once, or a
+ * The queue of a key is sent one run at a time, while it has at most this many runs. A longer queue is sent at once, or a
  * hot key would get only one write in each round trip.
  */
-export const runsInLineMax = 16;
+export const runsInKeyQueueMax = 16;
 
-/** A line is also sent at once if its runs would take more than this share of the timeout. */
-export const lineTimeShareMax = 0.1;
+/** A queue is also sent at once if its runs would take more than this share of the timeout. */
+export const keyQueueTimeShareMax = 0.1;
 
 /** A hold for `update` or `transaction` ends once a call behind it has used this share of its own timeout. */
 export const heldCallTimeShareMax = 0.5;

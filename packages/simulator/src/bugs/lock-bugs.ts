@@ -67,7 +67,7 @@ export const lockBugs: readonly DeliberateBug[] = [
     ...ofLocks,
     ...replacing({
       file: 'client/api/locks/waiter.js',
-      code: 'oldest.freeAtMs + lineGraceMs;',
+      code: 'oldest.freeAtMs + lockQueueGraceMs;',
       instead: 'Infinity;',
     }),
   },
@@ -80,7 +80,7 @@ export const lockBugs: readonly DeliberateBug[] = [
   },
   {
     name: 'place-not-removed',
-    breaks: 'a waiter leaves its place in the line when its call ends',
+    breaks: 'a waiter leaves its place in the queue when its call ends',
     checker: 'lock-keys',
     ...ofLocks,
     ...replacing({ file: 'client/api/locks/locks.js', code: 'call.claims.add(waiter.place);', instead: '' }),

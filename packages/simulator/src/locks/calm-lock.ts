@@ -31,7 +31,7 @@ const showMsMax = 5_000;
 /** A dead or frozen waiter may delay the next one by this time. */
 const passMsMax = 1_000;
 
-/** A caller stands in line after this time. */
+/** A caller stands in the queue after this time. */
 const lineUpMs = 700;
 
 const frozenMs = 3 * passMsMax;
@@ -58,7 +58,7 @@ export async function judgeCalmLock(terms: Terms, run: CalmRun): Promise<void> {
   await demandShown([], run);
 }
 
-/** Lines up two waiters, freezes the first, and frees one permit. The second must get it soon, and the first after it has woken. */
+/** Queues two waiters, freezes the first, and frees one permit. The second must get it soon, and the first after it has woken. */
 async function passFrozenWaiter(terms: Terms, freePermit: () => Promise<void>, run: CalmRun): Promise<void> {
   const { world, evidence } = run;
   const served = new Set<Contender>();

@@ -7,7 +7,7 @@ const permitChoices = [[1], [1], [3], [1, 2], [2, 4]];
 
 export function drawContenders(random: SeededRandom): PlannedContenders {
   const choices = random.pick(permitChoices);
-  // The longest line reaches beyond the waiters that watch the permits.
+  // The longest queue reaches beyond the waiters that watch the permits.
   const processes = random.pick([3, 3, 5, 12]);
   const drawCallers = (): number[] =>
     Array.from({ length: random.pick([1, 1, 2]) }, () => random.pick(choices));

@@ -11,7 +11,7 @@ import type { Bounds } from '../../operations/lifecycle/operation-traits.js';
 import type { Clock, Random } from '../../ports.js';
 import { elapsedMs, longAgo, type Moment, momentOf } from '../../transport/moment.js';
 import type { StoredEntries, StoredEntry, StoredResult } from '../updates/stored-entries.js';
-import { isFromLine, isVacancy, vacancyAfter } from './lock-value.js';
+import { isFromQueue, isVacancy, vacancyAfter } from './lock-value.js';
 
 export interface ClaimPorts {
   readonly entries: StoredEntries;
@@ -42,7 +42,7 @@ export class Claim {
   version: Version | undefined;
   readonly value: Buffer;
   readonly #terms: ClaimTerms;
-  /** Others probably wait: this call came from the line, or one of them has given the entry a new version. */
+  /** Others probably wait: this call came from the queue, or one of them has given the entry a new version. */
   #isAwaited: boolean;
   /** The version of the vacancy that the next acquiring request replaces. */
   #vacancy: Version | undefined;
@@ -60,7 +60,7 @@ export class Claim {
     this.leaseMs = terms.ttlMs - leaseMarginMs;
     this.#terms = terms;
     this.value = terms.value;
-    this.#isAwaited = isFromLine(terms.value);
+    this.#isAwaited = isFromQueue(terms.value);
     this.#ports = ports;
   }
 
@@ -178,7 +178,7 @@ export class Claim {
   }
 
   /**
-   * Leaves a vacancy, and deletes it again if nobody waits. The line is read meanwhile, so that the next holder does not wait for that.
+   * Leaves a vacancy, and deletes it again if nobody waits. The queue is read meanwhile, so that the next holder does not wait for that.
    * Returns undefined if the write fails, as in a full store.
    */
   async #vacate(

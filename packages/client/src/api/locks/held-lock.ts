@@ -54,7 +54,7 @@ interface HeldLockTerms {
 
 export interface HeldLockPorts {
   readonly timers: Timers;
-  /** Reads whether others stand in the lock's line. It never fails. */
+  /** Reads whether others stand in the lock's queue. It never fails. */
   readonly hasWaiters: () => Promise<boolean>;
   /** Called once, when the lock was lost or its release has ended. */
   readonly onEnd: (lock: HeldLock) => void;

@@ -4,7 +4,7 @@
  *     NAME                               permit 0
  *     NAME~lock/held/permit/N            each further permit
  *     NAME~lock/held/label/TOKEN/LABEL   the label of a holder
- *     NAME~lock/wait/TICKET-ID           the place of a waiter
+ *     NAME~lock/wait/ARRIVED_AT-ID       the place of a waiter
  */
 import type { Timestamp } from '@kv/hlc';
 import type { KeySelector } from '@kv/watch';
@@ -13,12 +13,12 @@ import type { AnyEncoding, Codec } from '../../arguments/encoding.js';
 import { keyBytesMax } from '../../limits.js';
 import { lockKeyMark } from '../../operations/kinds/lock-entry.js';
 
-const ticketDigits = String(Number.MAX_SAFE_INTEGER).length;
+const arrivedAtDigits = String(Number.MAX_SAFE_INTEGER).length;
 
 export class LockKeys {
   readonly name: Buffer;
   readonly #codec: Codec<AnyEncoding>;
-  #hasLine: boolean | undefined;
+  #hasQueue: boolean | undefined;
 
   constructor(name: Buffer, codec: Codec<AnyEncoding>) {
     this.name = name;
@@ -26,21 +26,21 @@ export class LockKeys {
   }
 
   /** The prefix of the places. */
-  get line(): Buffer {
+  get queue(): Buffer {
     return this.#below('wait/');
   }
 
   /** Whether places may be stored. This allows for their longest key, and for the bound of a range that ends after it. */
-  get hasLine(): boolean {
-    return (this.#hasLine ??= this.allows(this.place(0, '0'.repeat(15))));
+  get hasQueue(): boolean {
+    return (this.#hasQueue ??= this.allows(this.place(0, '0'.repeat(15))));
   }
 
-  place(ticket: number, id: string): Buffer {
-    return this.#below(`wait/${String(ticket).padStart(ticketDigits, '0')}-${id}`);
+  place(arrivedAt: number, id: string): Buffer {
+    return this.#below(`wait/${String(arrivedAt).padStart(arrivedAtDigits, '0')}-${id}`);
   }
 
-  ticketOf(place: Buffer): Timestamp {
-    return Number.parseInt(place.toString('latin1', this.line.length)) as Timestamp;
+  arrivedAtOf(place: Buffer): Timestamp {
+    return Number.parseInt(place.toString('latin1', this.queue.length)) as Timestamp;
   }
 
   /** Permit 0 is the name itself, so callers with one permit and with several count each other. */

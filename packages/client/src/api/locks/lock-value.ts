@@ -3,8 +3,8 @@ import { isLockEntry, lockValueBytes } from '../../operations/kinds/lock-entry.j
 import type { Random } from '../../ports.js';
 import type { StoredEntry } from '../updates/stored-entries.js';
 
-/** The value of a call that has waited in line begins like this. A random value that does so too only costs its release two requests. */
-const fromLineStart = '"lock:11ae11ae';
+/** The value of a call that has waited in the queue begins like this. A random value that does so too only costs its release two requests. */
+const fromQueueStart = '"lock:11ae11ae';
 
 /** A vacancy has no holder, and anybody may replace it. A random value begins like this with a chance of 2 ** -72. */
 const vacancyStart = '"lock:000000000000000000';
@@ -13,7 +13,7 @@ const vacancyStart = '"lock:000000000000000000';
 export function newLockValue(random: Random, { hasWaited } = { hasWaited: false }): Buffer {
   const digits = Array.from({ length: 4 }, () => random.uint32().toString(16).padStart(8, '0'));
   const value = Buffer.from(`"lock:${digits.join('')}"`);
-  if (hasWaited) value.write(fromLineStart);
+  if (hasWaited) value.write(fromQueueStart);
   return value;
 }
 
@@ -22,8 +22,8 @@ export function idOf(value: Uint8Array): string {
   return Buffer.from(value.subarray(vacancyStart.length, lockValueBytes - 1)).toString('latin1');
 }
 
-export function isFromLine(value: Buffer): boolean {
-  return value.toString('latin1', 0, fromLineStart.length) === fromLineStart;
+export function isFromQueue(value: Buffer): boolean {
+  return value.toString('latin1', 0, fromQueueStart.length) === fromQueueStart;
 }
 
 export function vacancyAfter(value: Buffer): Buffer {

@@ -18,13 +18,13 @@ import type { Timers } from '../../ports.js';
 import { Claim, type Holder, isTransient, mayHaveApplied, type Refusal } from './claim.js';
 import { HeldLock, type Lock } from './held-lock.js';
 import { type LockState, watchHolders } from './holders.js';
-import { Line } from './lock-queue.js';
+import { LockQueue } from './lock-queue.js';
 import { type LockCall, lockCallOf } from './lock-call.js';
 import { LockKeys } from './lock-keys.js';
-import { idOf, isFromLine, isVacancy, newLockValue } from './lock-value.js';
+import { idOf, isFromQueue, isVacancy, newLockValue } from './lock-value.js';
 import { Waiter, type WaiterPorts } from './waiter.js';
 
-export interface LocksPorts extends Omit<WaiterPorts, 'lineStarts'> {
+export interface LocksPorts extends Omit<WaiterPorts, 'queueStarts'> {
   readonly endpoints: Pick<EndpointPool, 'allowanceMs'>;
   /** Timers for background work. After the client's `unref()` they do not keep the process alive. */
   readonly timers: Timers;
@@ -39,7 +39,7 @@ export class Locks<K extends AnyEncoding> {
 
   constructor(options: Pick<ResolvedOptions<K, AnyEncoding>, 'timeoutMs'>, ports: LocksPorts) {
     this.#options = options;
-    this.#ports = { ...ports, lineStarts: new Map() };
+    this.#ports = { ...ports, queueStarts: new Map() };
     this.#queues = new KeyQueues(ports);
   }
 
@@ -121,7 +121,7 @@ export class Locks<K extends AnyEncoding> {
       call.claims.delete(claim);
       this.#cleanUp(claim);
       // Others wait already, so the remaining permits are theirs first.
-      if (isVacancy(holder.current) || (holder.current && isFromLine(holder.current.value))) break;
+      if (isVacancy(holder.current) || (holder.current && isFromQueue(holder.current.value))) break;
     }
     const waiting = withCause(bounds, () => 'this call found it held by another');
     const ask = (claim: Claim): Promise<Holder> => this.#ask(claim, waiting);
@@ -176,7 +176,7 @@ export class Locks<K extends AnyEncoding> {
     const terms = { call: named, timeoutMs: this.#options.timeoutMs, permit: keys.indexOf(claim.key), label };
     const lock = new HeldLock(claim, terms, {
       timers: this.#ports.timers,
-      hasWaiters: () => new Line(keys, () => this.#briefBounds(), this.#ports).hasOthers(idOf(value)),
+      hasWaiters: () => new LockQueue(keys, () => this.#briefBounds(), this.#ports).hasOthers(idOf(value)),
       onEnd: (ended) => {
         this.#open.delete(ended);
         onEnd?.();

@@ -1,23 +1,23 @@
 /**
- * One call's wait in the line of a lock (rule *Locks*).
+ * One call's wait in the queue of a lock (rule *Locks*).
  * This file decides only when to try. The conditional put of `Claim` decides who holds.
  *
  * The first few waiters, the _front_, watch the permits. Each of the others watches one place further ahead, and joins the front when
- * that has gone. So a turn wakes only a few waiters, however long the line is.
+ * that has gone. So a turn wakes only a few waiters, however long the queue is.
  *
- * The whole front may be dead, so the others also check that the line moves. While turns are short they poll one permit. While turns
+ * The whole front may be dead, so the others also check that the queue moves. While turns are short they poll one permit. While turns
  * are long they watch the permits too, which then costs less.
  */
 import type { WaitBounds, Waits } from '@kv/arguments';
 
 import {
   lateTellShare,
-  lineFrontSize,
-  lineGraceMs,
-  linePollMsPerPlace,
-  lineReadMax,
-  lineStartMarginMs,
-  lineStepMs,
+  lockQueueFrontSize,
+  lockQueueGraceMs,
+  lockQueuePollMsPerPlace,
+  lockQueueReadMax,
+  lockQueueStartMarginMs,
+  lockQueueStepMs,
   lockPollMsMax,
   lockWatchedPollMs,
   placeRenewalMs,
@@ -30,11 +30,11 @@ import type { ResumingWatches } from '../watches/resuming-watches.js';
 import { type Claim, type Holder, isTransient, type Refusal } from './claim.js';
 import { EntryWatch } from './entry-watch.js';
 import { type KnownPermit, KnownPermits } from './known-permits.js';
-import { Line, type LinePorts, type Place } from './lock-queue.js';
+import { LockQueue, type LockQueuePorts, type Place } from './lock-queue.js';
 import type { LockKeys } from './lock-keys.js';
-import { idOf, isFromLine, isVacancy } from './lock-value.js';
+import { idOf, isFromQueue, isVacancy } from './lock-value.js';
 
-export interface WaiterPorts extends LinePorts {
+export interface WaiterPorts extends LockQueuePorts {
   readonly waits: Waits;
   readonly watches: Pick<ResumingWatches, 'follow'>;
 }
@@ -61,9 +61,9 @@ export class Waiter {
   wake: (() => void) | undefined;
   readonly #terms: WaiterTerms;
   readonly #ports: WaiterPorts;
-  readonly #line: Line;
+  readonly #queue: LockQueue;
   readonly #permits: KnownPermits;
-  /** The ids of the holders that this waiter has told of the line, or that it expects those ahead to have told. */
+  /** The ids of the holders that this waiter has told of the queue, or that it expects those ahead to have told. */
   readonly #told = new Set<string>();
   #hasMissedHolder = false;
   /** When somebody from behind was first served although this waiter stood at the head. */
@@ -75,21 +75,21 @@ export class Waiter {
   /** The latest change of a holder that this waiter has seen. A waiter behind the front polls this permit. */
   #turn: { readonly permit: number; readonly atMs: number };
   #areTurnsLong = false;
-  #readLineAtMs = -Infinity;
-  #lineReadAtMs = -Infinity;
+  #readQueueAtMs = -Infinity;
+  #queueReadAtMs = -Infinity;
   #placeKeptAtMs = -Infinity;
   #askedAtMs: number;
   /** The requests since the last news. The pause between polls grows with them. */
   #polls = 0;
-  /** The shortest time that a read of the line has taken. Pauses grow with it, for the sake of far waiters. */
-  #tripMs = lineGraceMs / 2;
+  /** The shortest time that a read of the queue has taken. Pauses grow with it, for the sake of far waiters. */
+  #tripMs = lockQueueGraceMs / 2;
 
   constructor(terms: WaiterTerms, first: Refusal & { readonly permit: number }, ports: WaiterPorts) {
     const { value } = terms.claims[0]!;
     this.#terms = terms;
     this.#ports = ports;
-    this.#line = new Line(terms.keys, terms.briefBounds, ports);
-    this.place = this.#line.newPlace(first.serverTime, value);
+    this.#queue = new LockQueue(terms.keys, terms.briefBounds, ports);
+    this.place = this.#queue.newPlace(first.serverTime, value);
     this.#permits = new KnownPermits(value, ports.clock);
     this.#askedAtMs = this.#nowMs;
     this.#turn = { permit: first.permit, atMs: this.#nowMs };
@@ -134,8 +134,8 @@ export class Waiter {
 
   /** Returns the possible steps, the most urgent first. */
   #steps(): Step[] {
-    const steps: Step[] = [{ atMs: this.#readLineAtMs, act: () => this.#readLine() }];
-    if (this.#readLineAtMs === -Infinity) return steps;
+    const steps: Step[] = [{ atMs: this.#readQueueAtMs, act: () => this.#readQueue() }];
+    if (this.#readQueueAtMs === -Infinity) return steps;
     this.#watchPermitsIfNeeded();
     steps.push(...this.#stepsForFreePermits());
     const unaware = this.#isAtFront
@@ -147,7 +147,7 @@ export class Waiter {
       this.#pollStep(),
     );
     if (this.#placeWatch?.isCurrent === false)
-      steps.push({ atMs: this.#lineReadAtMs + lockPollMsMax, act: () => this.#readLine() });
+      steps.push({ atMs: this.#queueReadAtMs + lockPollMsMax, act: () => this.#readQueue() });
     return steps;
   }
 
@@ -157,19 +157,19 @@ export class Waiter {
     const rank = this.#ahead.length;
     if (oldest === undefined) return [];
     if (rank < free.length) return [{ atMs: -Infinity, act: () => this.#take(free[rank]!.permit) }];
-    const stalledAtMs = oldest.freeAtMs + lineGraceMs;
+    const stalledAtMs = oldest.freeAtMs + lockQueueGraceMs;
     // Without a watch, the permit may have been taken long ago.
     if (this.#permitWatch === undefined) return [{ atMs: stalledAtMs, act: () => this.#poll(oldest.permit) }];
-    const stepMs = lineStepMs + this.#tripMs;
+    const stepMs = lockQueueStepMs + this.#tripMs;
     const steps: Step[] = [
       // Nearer waiters pass first. The gaps between them shrink with the rank, so that many dead waiters cost little more than one.
       { atMs: stalledAtMs + 3 * Math.sqrt(rank) * stepMs, act: () => this.#pass(oldest) },
-      // A call does not time out beside a free permit. Otherwise a line of impatient callers would leave the lock idle.
+      // A call does not time out beside a free permit. Otherwise a queue of impatient callers would leave the lock idle.
       { atMs: this.#terms.bounds.endsAtMs() - 2 * stepMs, act: () => this.#take(oldest.permit) },
     ];
-    // Those ahead may have given up, so the line is read again while a permit stays free.
-    const doubtAtMs = Math.max(oldest.freeAtMs, this.#lineReadAtMs) + stepMs + rank * this.#tripMs;
-    if (this.#isAtFront) steps.push({ atMs: doubtAtMs, act: () => this.#readLine() });
+    // Those ahead may have given up, so the queue is read again while a permit stays free.
+    const doubtAtMs = Math.max(oldest.freeAtMs, this.#queueReadAtMs) + stepMs + rank * this.#tripMs;
+    if (this.#isAtFront) steps.push({ atMs: doubtAtMs, act: () => this.#readQueue() });
     return steps;
   }
 
@@ -177,7 +177,7 @@ export class Waiter {
     const watch = this.#permitWatch;
     const rank = this.#ahead.length;
     if (!this.#isAtFront && watch?.isCurrent !== true) {
-      const pauseMs = rank + 1 < lineReadMax ? rank * linePollMsPerPlace : lockWatchedPollMs;
+      const pauseMs = rank + 1 < lockQueueReadMax ? rank * lockQueuePollMsPerPlace : lockWatchedPollMs;
       const atMs = this.#askedAtMs + Math.max(lockPollMsMax, pauseMs);
       return { atMs, act: () => this.#poll(this.#turn.permit) };
     }
@@ -190,14 +190,14 @@ export class Waiter {
   }
 
   /** Reads who is ahead. It also stores this waiter's place, at first and after somebody has passed it. */
-  async #readLine(): Promise<undefined> {
+  async #readQueue(): Promise<undefined> {
     const placed = this.#placeKeptAtMs === -Infinity ? this.#keepPlace() : undefined;
     const beganAtMs = this.#nowMs;
-    this.#readLineAtMs = Infinity;
-    const places = await this.#line.upTo(this.place);
+    this.#readQueueAtMs = Infinity;
+    const places = await this.#queue.upTo(this.place);
     this.#tripMs = Math.min(this.#tripMs, this.#nowMs - beganAtMs);
-    this.#lineReadAtMs = this.#nowMs;
-    if (places === undefined) this.#readLineAtMs = this.#nowMs + lockPollMsMax;
+    this.#queueReadAtMs = this.#nowMs;
+    if (places === undefined) this.#readQueueAtMs = this.#nowMs + lockPollMsMax;
     else {
       this.#ahead = places.filter(({ id }) => id !== idOf(this.place.value));
       if (placed === undefined && this.#ahead.length === places.length) this.#placeKeptAtMs = -Infinity;
@@ -212,18 +212,18 @@ export class Waiter {
 
   async #keepPlace(): Promise<undefined> {
     this.#placeKeptAtMs = this.#nowMs;
-    await this.#line.keep(this.place);
+    await this.#queue.keep(this.place);
   }
 
   #watchPlace(): void {
     this.#placeWatch?.close();
     this.#placeWatch = undefined;
-    // With several permits the line moves on past dead waiters at its head, so their places would say nothing about its progress.
-    const headSize = Math.min(this.#terms.claims.length - 1, lineFrontSize);
-    const key = this.#ahead.slice(headSize).at(-lineFrontSize)?.key;
+    // With several permits the queue moves on past dead waiters at its head, so their places would say nothing about its progress.
+    const headSize = Math.min(this.#terms.claims.length - 1, lockQueueFrontSize);
+    const key = this.#ahead.slice(headSize).at(-lockQueueFrontSize)?.key;
     if (key === undefined) return;
     const watch = new EntryWatch([{ bytes: key, isPrefix: false }], this.#ports.watches, () => {
-      if (watch.isCurrent && watch.get(key) === undefined) this.#readLineAtMs = -Infinity;
+      if (watch.isCurrent && watch.get(key) === undefined) this.#readQueueAtMs = -Infinity;
       this.wake?.();
     });
     this.#placeWatch = watch;
@@ -252,8 +252,8 @@ export class Waiter {
 
   /** Takes a permit that those ahead have left alone, and deletes their places. A waiter that is alive puts its place back. */
   async #pass({ permit }: KnownPermit): Promise<Claim | undefined> {
-    const [passed, claim] = await Promise.all([this.#line.headBefore(this.place), this.#take(permit)]);
-    if (claim !== undefined) for (const { key, version } of passed) void this.#line.delete(key, version);
+    const [passed, claim] = await Promise.all([this.#queue.headBefore(this.place), this.#take(permit)]);
+    if (claim !== undefined) for (const { key, version } of passed) void this.#queue.delete(key, version);
     return claim;
   }
 
@@ -288,7 +288,7 @@ export class Waiter {
     const entry = await this.#ports.entries.read(this.#terms.keys.permit(permit), this.#terms.briefBounds());
     this.#note(permit, entry);
     const unchangedSinceMs = Math.min(this.#turn.atMs, this.#permits.get(permit)!.freeAtMs);
-    this.#areTurnsLong = unchangedSinceMs + lineGraceMs <= this.#nowMs;
+    this.#areTurnsLong = unchangedSinceMs + lockQueueGraceMs <= this.#nowMs;
     return undefined;
   }
 
@@ -305,31 +305,31 @@ export class Waiter {
     if (id === (before && idOf(before.value))) return;
     const atMs = Math.min(this.#nowMs, entry === undefined ? Infinity : this.#permits.writtenAtMs(entry));
     if (atMs > this.#turn.atMs) {
-      this.#areTurnsLong = atMs - this.#turn.atMs >= lineGraceMs;
+      this.#areTurnsLong = atMs - this.#turn.atMs >= lockQueueGraceMs;
       this.#turn = { permit, atMs };
     }
     if (entry !== undefined && this.#isAtFront) this.#checkOrder(entry, atMs);
     this.#dropServed(entry);
   }
 
-  /** Has the line read again if a turn does not fit the order that this waiter knows. */
+  /** Has the queue read again if a turn does not fit the order that this waiter knows. */
   #checkOrder({ value, version }: StoredEntry, atMs: number): void {
     const index = this.#ahead.findIndex(({ id }) => id === idOf(value));
     // A watch misses turns, above all while it starts. So those before the served waiter have probably been served too.
-    if (index >= this.#terms.claims.length) this.#readLineAtMs = -Infinity;
+    if (index >= this.#terms.claims.length) this.#readQueueAtMs = -Infinity;
     // Somebody from behind has been served, so this waiter has been passed, and has probably lost its place.
-    if (index < 0 && isFromLine(value) && atMs > this.#lineReadAtMs) {
-      this.#readLineAtMs = -Infinity;
+    if (index < 0 && isFromQueue(value) && atMs > this.#queueReadAtMs) {
+      this.#readQueueAtMs = -Infinity;
       this.#placeKeptAtMs = -Infinity;
       if (this.#ahead.length === 0) this.#overlookedAtMs = Math.min(this.#overlookedAtMs, atMs);
-      if (atMs > this.#overlookedAtMs + lineStartMarginMs) this.#rejoin(version.timestamp);
+      if (atMs > this.#overlookedAtMs + lockQueueStartMarginMs) this.#rejoin(version.timestamp);
     }
   }
 
-  /** Moves to the end of the line. After a long absence, the old place lies before the start from which the others read. */
-  #rejoin(ticket: number): void {
+  /** Moves to the end of the queue. After a long absence, the old place lies before the start from which the others read. */
+  #rejoin(arrivedAt: number): void {
     this.place.remove(this.#terms.briefBounds()).catch(() => undefined);
-    this.place = this.#line.newPlace(ticket, this.place.value);
+    this.place = this.#queue.newPlace(arrivedAt, this.place.value);
     this.#overlookedAtMs = Infinity;
   }
 
@@ -346,10 +346,10 @@ export class Waiter {
     if (entry !== undefined && this.#ahead.length > 0) this.#told.add(idOf(entry.value));
   }
 
-  /** Returns whether this entry has a holder that may not know of the line. */
+  /** Returns whether this entry has a holder that may not know of the queue. */
   #isUnaware(entry: StoredEntry | undefined): boolean {
     if (entry === undefined || !isLockEntry(entry) || isVacancy(entry)) return false;
-    return !isFromLine(entry.value) && !this.#told.has(idOf(entry.value));
+    return !isFromQueue(entry.value) && !this.#told.has(idOf(entry.value));
   }
 
   #backoffMs(): number {

@@ -1,16 +1,16 @@
 import type { WriteHold } from '@kv/arguments';
 
-import { heldCallTimeShareMax, lineTimeShareMax } from '../../limits/load.js';
+import { heldCallTimeShareMax, keyQueueTimeShareMax } from '../../limits/load.js';
 import type { AttemptPorts } from '../../operations/lifecycle/attempt-ports.js';
 import type { Operation } from '../../operations/ordering/key-queue.js';
-import type { HeldLine } from '../../operations/ordering/key-order.js';
+import type { HeldQueue } from '../../operations/ordering/key-order.js';
 
 /** Holds back the client's own writes of some keys for one attempt of `update` or `transaction` (protocol rule *Held writes*). */
-export class LineHold implements WriteHold {
+export class KeyQueueHold implements WriteHold {
   readonly ready: Promise<void> | undefined;
   hasExpired = false;
   readonly #ports: AttemptPorts;
-  readonly #lines: HeldLine[];
+  readonly #queues: HeldQueue[];
   readonly #expiry: PromiseWithResolvers<void> = Promise.withResolvers();
   /** When the attempt, or the wait for the writes in flight, has used up its time. */
   #endsAtMs = Infinity;
@@ -21,21 +21,21 @@ export class LineHold implements WriteHold {
   /** @param timeoutMs The held writes wait for a share of this time at most, once the attempt has begun. */
   constructor(keys: readonly Buffer[], timeoutMs: number, ports: AttemptPorts) {
     this.#ports = ports;
-    this.#lines = keys.flatMap((key) => ports.keyOrder.hold(key, (call) => this.#noteWaiting(call)) ?? []);
+    this.#queues = keys.flatMap((key) => ports.keyOrder.hold(key, (call) => this.#noteWaiting(call)) ?? []);
     const beginTime = (): void => {
-      if (this.#lines.length === 0) return;
-      this.#endsAtMs = ports.clock.monotonicMs() + lineTimeShareMax * timeoutMs;
+      if (this.#queues.length === 0) return;
+      this.#endsAtMs = ports.clock.monotonicMs() + keyQueueTimeShareMax * timeoutMs;
       this.#setTimer();
     };
     beginTime();
-    const waves = this.#lines.flatMap(({ drained }) => drained ?? []);
+    const waves = this.#queues.flatMap(({ drained }) => drained ?? []);
     if (waves.length > 0)
       this.ready = Promise.race([Promise.all(waves).then(beginTime), this.#expiry.promise]);
   }
 
   release(): void {
     this.#cancelTimer?.();
-    for (const line of this.#lines.splice(0)) line.release(this.#ports.clock.monotonicMs());
+    for (const queue of this.#queues.splice(0)) queue.release(this.#ports.clock.monotonicMs());
   }
 
   #noteWaiting({ beganAtMs, bounds }: Operation): void {

@@ -1,19 +1,19 @@
 import { expect, it } from '@jest/globals';
 
-import { type Placed, WaitingLine } from './waiting-queue.js';
+import { type Placed, WaitingQueue } from './waiting-queue.js';
 
 it('a write with a late deadline does not keep earlier writes from overtaking reads', () => {
-  const line = new WaitingLine<Placed & { readonly name: string }>();
-  line.add({ name: 'read', endsAtMs: 5_000, place: undefined }, false);
-  line.add({ name: 'late write', endsAtMs: 5_700, place: undefined }, true);
-  line.add({ name: 'first write', endsAtMs: 5_000, place: undefined }, true);
-  line.add({ name: 'second write', endsAtMs: 5_000, place: undefined }, true);
-  const order = Array.from({ length: line.length }, () => line.takeFirst().name);
+  const queue = new WaitingQueue<Placed & { readonly name: string }>();
+  queue.add({ name: 'read', endsAtMs: 5_000, place: undefined }, false);
+  queue.add({ name: 'late write', endsAtMs: 5_700, place: undefined }, true);
+  queue.add({ name: 'first write', endsAtMs: 5_000, place: undefined }, true);
+  queue.add({ name: 'second write', endsAtMs: 5_000, place: undefined }, true);
+  const order = Array.from({ length: queue.length }, () => queue.takeFirst().name);
   expect(order).toEqual(['first write', 'second write', 'read', 'late write']);
 });
 
 it('a retry finds its place near the front without passing the whole lane', () => {
-  const line = new WaitingLine<Placed>();
+  const queue = new WaitingQueue<Placed>();
   let looks = 0;
   const due = (ms: number): Placed => ({
     place: undefined,
@@ -22,9 +22,9 @@ it('a retry finds its place near the front without passing the whole lane', () =
       return ms;
     },
   });
-  for (let index = 0; index < 1_000; index += 1) line.add(due(10 * index), true);
+  for (let index = 0; index < 1_000; index += 1) queue.add(due(10 * index), true);
   looks = 0;
-  line.add(due(15), true);
+  queue.add(due(15), true);
   expect(looks).toBeLessThan(20);
-  expect([0, 1, 2, 3].map(() => line.takeFirst().endsAtMs)).toEqual([0, 10, 15, 20]);
+  expect([0, 1, 2, 3].map(() => queue.takeFirst().endsAtMs)).toEqual([0, 10, 15, 20]);
 });

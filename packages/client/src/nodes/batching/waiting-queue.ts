@@ -1,6 +1,6 @@
 export interface Placed {
   readonly endsAtMs: number;
-  /** The line sets this while the item waits. */
+  /** The queue sets this while the item waits. */
   place: Place | undefined;
 }
 
@@ -13,7 +13,7 @@ export class Place {
 }
 
 /** A queue from which any item can leave at any time. An item in its second lane overtakes those whose deadlines are later. */
-export class WaitingLine<Item extends Placed> {
+export class WaitingQueue<Item extends Placed> {
   length = 0;
   readonly #ahead = new Place();
   readonly #behind = new Place();
@@ -37,7 +37,7 @@ export class WaitingLine<Item extends Placed> {
     this.length -= 1;
   }
 
-  /** The line must not be empty. */
+  /** The queue must not be empty. */
   takeFirst(): Item {
     const ahead = this.#ahead.after.item;
     const behind = this.#behind.after.item;

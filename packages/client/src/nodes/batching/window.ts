@@ -22,7 +22,7 @@ import {
 } from '../../limits/load.js';
 import { narrowGrowthMs, narrowKeptMs } from '../../limits/slow-lines.js';
 import type { SystemPorts } from '../../ports.js';
-import { type Placed, WaitingLine } from './waiting-queue.js';
+import { type Placed, WaitingQueue } from './waiting-queue.js';
 
 export interface Windowed extends Placed {
   readonly bytes: number;
@@ -44,7 +44,7 @@ export interface Windowed extends Placed {
 
 export class Window {
   readonly #ports: SystemPorts;
-  readonly #line = new WaitingLine<Windowed>();
+  readonly #queue = new WaitingQueue<Windowed>();
   /**
    * The overtaken attempts that are still in flight, and how much each has widened the window. They take no
    * room in it.
@@ -77,7 +77,7 @@ export class Window {
 
   /** The number of operations that wait. */
   get waiting(): number {
-    return this.#line.length;
+    return this.#queue.length;
   }
 
   /** The bytes of the requests in flight, and of their expected answers. */
@@ -117,11 +117,11 @@ export class Window {
   /**
    * Returns whether the operation may be sent at once. Call `leave` when its attempt has ended.
    *
-   * @param goesAhead Whether it has had its turn in the line already.
+   * @param goesAhead Whether it has had its turn in the queue already.
    */
   enter(operation: Windowed, goesAhead: boolean, nowMs: number): boolean {
     if (this.waiting > 0 || !this.#hasRoom() || nowMs < this.#opensAtMs) {
-      this.#line.add(operation, goesAhead);
+      this.#queue.add(operation, goesAhead);
       if (this.#hasRoom()) this.#releaseSoon();
       return false;
     }
@@ -135,7 +135,7 @@ export class Window {
   }
 
   leave(operation: Windowed): void {
-    if (operation.place !== undefined) this.#line.remove(operation);
+    if (operation.place !== undefined) this.#queue.remove(operation);
     if (this.#overtaken.size > 0) this.#overtaken.delete(operation);
     this.#cost -= operation.countedCost;
     this.#bytes -= operation.countedBytes;
@@ -262,7 +262,7 @@ export class Window {
     const pauseMs = this.#opensAtMs - nowMs;
     if (pauseMs > 0 && this.waiting > 0) this.#cancelPause = this.#ports.timers.after(pauseMs, this.#release);
     while (pauseMs <= 0 && this.waiting > 0 && this.#hasRoom()) {
-      const operation = this.#line.takeFirst();
+      const operation = this.#queue.takeFirst();
       this.#count(operation);
       operation.released(nowMs);
     }

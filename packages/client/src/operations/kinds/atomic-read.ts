@@ -46,7 +46,7 @@ export class AtomicRead extends Operation<PackedEntry[], AtomicReadResponse> {
     return costOfKeys(this.#keys.length, bytes);
   }
 
-  protected override enterLines(): void {
+  protected override enterKeyQueues(): void {
     if (this.bounds.passesWrites === true) return;
     for (const { key } of this.#keys) this.ports.keyOrder.enter(this, key, reads);
   }

@@ -74,8 +74,8 @@ export class Increment extends Update<number | bigint, 'increment'> {
     let total = this.#by;
     for (const each of this.#earlier) {
       const isLate = this.isUnderLoad && each.endsAtMs - nowMs < reserveShare * each.bounds.timeoutMs;
-      if (isLate) each.stopInLine(nowMs);
-      each.#countedBy = each.state === 'in-line' ? this : undefined;
+      if (isLate) each.stopInKeyQueue(nowMs);
+      each.#countedBy = each.state === 'in-key-queue' ? this : undefined;
       if (each.#countedBy !== undefined) total += each.#by;
     }
     this.increment!.by = total.toString();

@@ -64,7 +64,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     return this.get!.consistency;
   }
 
-  override get kindInLine(): string | undefined {
+  override get kindInKeyQueue(): string | undefined {
     return this.bounds.passesWrites === true ? undefined : reads;
   }
 

@@ -63,14 +63,14 @@ export class Update<T, Name extends UpdateName>
     return 'ttlMs' in this.#request && this.#request.ttlMs > 0;
   }
 
-  /** Calls of `update` take turns outside the line of their key (protocol rule *Blocked writes*). */
+  /** Calls of `update` take turns outside the queue of their key (protocol rule *Blocked writes*). */
   override get isRetried(): boolean {
     return this.failure?.reason !== 'clocks-disputed' || this.bounds.holdsUpOthers?.() !== true;
   }
 
-  protected override enterLines(): void {
+  protected override enterKeyQueues(): void {
     if (this.bounds.stage === 'later') this.ports.keyOrder.enterIfBlocked(this, this.key);
-    else super.enterLines();
+    else super.enterKeyQueues();
   }
 
   protected override get valueBytes(): number {

@@ -142,7 +142,7 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return true;
   }
 
-  /** The window is full, and has put the attempt into its line. */
+  /** The window is full, and has put the attempt into its queue. */
   #wait(): void {
     if (!this.#move(transitions.wait)) return;
     this.#hasWaited = true;
@@ -381,8 +381,8 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return this.#state;
   }
 
-  get isInLine(): boolean {
-    return this.#state === 'in-line';
+  get isInKeyQueue(): boolean {
+    return this.#state === 'in-key-queue';
   }
 
   /** Whether an attempt runs, sent or not. */
@@ -428,7 +428,7 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     return this.#window;
   }
 
-  /** Whether the current attempt has waited in its window, or in the line of its key. */
+  /** Whether the current attempt has waited in its window, or in the queue of its key. */
   get hasWaited(): boolean {
     return this.#hasWaited;
   }

@@ -57,8 +57,8 @@ export function isDelayExcused(operation: AttemptState, nowMs: number): boolean 
   const isAnswering = nowMs - member.heardAtMs < bounds.timeoutMs / 4;
   const wasDeaf = ports.overload.loopDelayMs(operation, nowMs) > (nowMs - beganAtMs) / 2;
   const isBehindCrowd = operation.kind === 'write' && ports.overload.isCrowded(nowMs);
-  const isInLine = isWaiting || isBehindCrowd || mayBeUploading(operation, nowMs);
-  return (isInLine && isAnswering) || isUnderLoad || member.line.carriesLargeValues(nowMs) || wasDeaf;
+  const isHeldUp = isWaiting || isBehindCrowd || mayBeUploading(operation, nowMs);
+  return (isHeldUp && isAnswering) || isUnderLoad || member.line.carriesLargeValues(nowMs) || wasDeaf;
 }
 
 export function mayBeUploading(operation: AttemptState, nowMs: number): boolean {

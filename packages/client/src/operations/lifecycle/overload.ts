@@ -179,7 +179,7 @@ export class Overload {
     isShed: boolean,
     nowMs: number,
   ): { failure: KvError | undefined; remark: string; reason?: ErrorReason } {
-    const { outcome, calledAtMs, bounds, failure = operation.turn?.line.failure } = operation;
+    const { outcome, calledAtMs, bounds, failure = operation.turn?.queue.failure } = operation;
     const loopDelayMs = this.loopDelayMs(operation, nowMs);
     const ofStall =
       loopDelayMs > bounds.timeoutMs * reserveShare

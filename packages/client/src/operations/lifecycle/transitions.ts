@@ -16,7 +16,7 @@
 export type State =
   | 'new' // The client has not accepted the operation yet.
   | 'deciding' // No attempt runs, and the next transition follows at once.
-  | 'in-line' // It waits for earlier writes of its key.
+  | 'in-key-queue' // It waits for earlier writes of its key.
   | 'seeking' // It waits for a search, because no node is known to answer.
   | 'checking' // It waits for the check of a node that has been quiet.
   | 'waiting' // It waits for room in the window of its node.
@@ -28,7 +28,7 @@ export type State =
   | 'shed' // Load has left it too little time, so it only waits to be rejected.
   | 'over'; // It has its result or its error.
 
-const routable = ['deciding', 'checking', 'pausing', 'in-line'] as const;
+const routable = ['deciding', 'checking', 'pausing', 'in-key-queue'] as const;
 const beforeSending = ['assigned', 'waiting'] as const;
 const inFlight = ['at-coordinator', 'at-two-owners', 'fencing'] as const;
 export const atNode: readonly State[] = [...inFlight, ...beforeSending];
@@ -36,8 +36,8 @@ export const atNode: readonly State[] = [...inFlight, ...beforeSending];
 /** Each row has a method of the same name in `AttemptState`, which says when the transition is taken. */
 export const transitions = {
   begin: { from: ['new'], to: 'deciding' },
-  awaitTurn: { from: ['deciding', 'pausing'], to: 'in-line' },
-  succeedInRun: { from: ['in-line'], to: 'deciding' },
+  awaitTurn: { from: ['deciding', 'pausing'], to: 'in-key-queue' },
+  succeedInRun: { from: ['in-key-queue'], to: 'deciding' },
   seek: { from: routable, to: 'seeking' },
   awaitCheck: { from: routable, to: 'checking' },
   assign: { from: [...routable, 'seeking'], to: 'assigned' },

@@ -5,7 +5,7 @@
 import type { KvError } from '@kv/errors';
 import { ConsistencyLevel } from '@kv/proto';
 
-import type { KeyLine, LineBlockage, Operation, Turn } from './key-queue.js';
+import type { KeyQueue, QueueBlockage, Operation, Turn } from './key-queue.js';
 
 /** A replica does not answer a write at ALL, or the nodes' clocks do not agree on a time to live. */
 type Obstacle = 'missing-replica' | 'disputed-clocks';
@@ -23,15 +23,15 @@ export function obstacleOf({ consistency, isUnderLoad }: Operation, error: KvErr
   return undefined;
 }
 
-/** The state of a line whose writes in flight all meet one obstacle. */
-export class Blockage implements LineBlockage {
-  /** A write that can succeed waits in the line, so reads no longer pass. */
+/** The state of a queue whose writes in flight all meet one obstacle. */
+export class Blockage implements QueueBlockage {
+  /** A write that can succeed waits in the queue, so reads no longer pass. */
   isEnding = false;
-  readonly #line: KeyLine;
+  readonly #queue: KeyQueue;
   readonly #obstacle: Obstacle;
 
-  constructor(line: KeyLine, obstacle: Obstacle) {
-    this.#line = line;
+  constructor(queue: KeyQueue, obstacle: Obstacle) {
+    this.#queue = queue;
     this.#obstacle = obstacle;
   }
 
@@ -43,7 +43,7 @@ export class Blockage implements LineBlockage {
 
   /** Ends the blocked writes if a write that can succeed waits for them. Otherwise it returns the reads, which pass now. */
   resolve(): Turn[] {
-    const { wave = [], waiting = new Set<Turn>() } = this.#line;
+    const { wave = [], waiting = new Set<Turn>() } = this.#queue;
     const turns = [...waiting];
     const firstSpared = turns.findIndex(({ operation }) => this.spares(operation));
     this.isEnding = firstSpared >= 0;

@@ -2,13 +2,13 @@
 import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
-import { lineTimeShareMax, runsInLineMax, shortLineMax, waveMax } from '../../limits/load.js';
+import { keyQueueTimeShareMax, runsInKeyQueueMax, shortKeyQueueMax, waveMax } from '../../limits/load.js';
 import type { KeyEntry } from './key-table.js';
 import { type Ordered, reads } from './ordered.js';
 
 export type Operation = Ordered<Turn>;
 
-/** An operation's place in the line of one key. */
+/** An operation's place in the queue of one key. */
 export class Turn {
   hasEnded = false;
   /** The write has ended, and has not certainly failed. */
@@ -17,13 +17,13 @@ export class Turn {
   constructor(
     readonly operation: Operation,
     readonly kind: string,
-    readonly line: KeyLine,
+    readonly queue: KeyQueue,
     /** The same operation's turn on another key. */
     readonly next: Turn | undefined,
   ) {}
 }
 
-/** Keeps the next wave of a line back. */
+/** Keeps the next wave of a queue back. */
 export interface Hold {
   readonly onWaiting: (operation: Operation) => void;
   /** Is called when the current wave has ended. */
@@ -31,13 +31,13 @@ export interface Hold {
 }
 
 /** `blockage.ts` explains the members. */
-export interface LineBlockage {
+export interface QueueBlockage {
   isEnding: boolean;
   spares(operation: Operation): boolean;
   resolve(): Turn[];
 }
 
-export class KeyLine implements KeyEntry {
+export class KeyQueue implements KeyEntry {
   hash = 0;
   sibling: this | undefined = undefined;
   /** The number of writes in the current wave that have not ended, and one more for a hold. */
@@ -48,11 +48,11 @@ export class KeyLine implements KeyEntry {
   waiting: Set<Turn> | undefined = undefined;
   /** The run that the write in flight stands for, which is its last. The others keep their places, in case that one fails. */
   run: readonly Operation[] | undefined = undefined;
-  /** Why the line does not advance. A call that runs out of time without an attempt of its own reports it. */
+  /** Why the queue does not advance. A call that runs out of time without an attempt of its own reports it. */
   failure: KvError | undefined = undefined;
-  /** The writes that were sent last. It stays unset for the line's first write, unless that one is blocked. */
+  /** The writes that were sent last. It stays unset for the queue's first write, unless that one is blocked. */
   wave: readonly Turn[] | undefined = undefined;
-  blockage: LineBlockage | undefined = undefined;
+  blockage: QueueBlockage | undefined = undefined;
   hold: Hold | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
   mixedWave: readonly Turn[] | undefined = undefined;
@@ -65,12 +65,12 @@ export class KeyLine implements KeyEntry {
     public kind: string,
   ) {}
 
-  /** Whether the line has a hold, but no calls. */
+  /** Whether the queue has a hold, but no calls. */
   get isOnlyHeld(): boolean {
     return this.hold !== undefined && this.inFlight === 1 && !this.waiting?.size && !this.mixedWave;
   }
 
-  /** Takes the calls that can start now out of the line: the reads at its head, and the next wave. */
+  /** Takes the calls that can start now out of the queue: the reads at its head, and the next wave. */
   takeNext(): Turn[] {
     const starting: Turn[] = [];
     const next: Turn[] = [];
@@ -86,7 +86,7 @@ export class KeyLine implements KeyEntry {
 
   /** Chooses a wave among these calls, of which the first is a write. Returns the writes to send. */
   #beginWave(waiting: readonly Turn[]): readonly Turn[] {
-    const isShort = waiting.length <= shortLineMax && hasTimeForRuns(waiting);
+    const isShort = waiting.length <= shortKeyQueueMax && hasTimeForRuns(waiting);
     const turns = isShort ? waiting : waiting.filter(({ kind }) => kind !== reads);
     const runLength = lengthWhile(turns, ({ kind }) => kind === turns[0]!.kind);
     const mixedLength = hasTimeForRuns(turns) ? 0 : lengthOfMixedWave(turns);
@@ -105,7 +105,7 @@ export class KeyLine implements KeyEntry {
   }
 }
 
-/** A commit stands in several lines. It shares no wave, or two commits could wait for each other. */
+/** A commit stands in several queues. It shares no wave, or two commits could wait for each other. */
 function mayShareWave({ kind }: Turn, before: readonly Turn[]): boolean {
   if (before.length === 0) return true;
   return before.length < waveMax && kind !== 'commit' && before[0]!.kind !== 'commit';
@@ -115,8 +115,8 @@ function mayShareWave({ kind }: Turn, before: readonly Turn[]): boolean {
 function hasTimeForRuns(turns: readonly Turn[]): boolean {
   const firsts = turns.filter(({ kind }, index) => kind !== reads && kind !== turns[index - 1]?.kind);
   const latencies = firsts.map(({ operation: { latency } }) => (latency.isKnown ? latency.longMs : 0));
-  const allowedMs = lineTimeShareMax * turns[0]!.operation.bounds.timeoutMs;
-  return firsts.length <= runsInLineMax && firsts.length * Math.max(...latencies) <= allowedMs;
+  const allowedMs = keyQueueTimeShareMax * turns[0]!.operation.bounds.timeoutMs;
+  return firsts.length <= runsInKeyQueueMax && firsts.length * Math.max(...latencies) <= allowedMs;
 }
 
 /** The last put or delete decides what the key holds in the end. It stays behind, so that no earlier write can arrive after it. */

@@ -21,7 +21,7 @@ export class Band {
   readonly #timing: Timing;
   /** The lanes that have been read for their turn. They keep it, even if the rate makes them wait until their jobs are stale. */
   readonly #granted = new Set<Lane>();
-  /** Each line has its lanes in the order of their arrival. */
+  /** Each wait list has its lanes in the order of their arrival. */
   readonly #own = new Set<Lane>();
   readonly #others = new Map<Standing, Set<Lane>>();
 
@@ -30,12 +30,12 @@ export class Band {
     this.#timing = timing;
   }
 
-  /** Puts the lane at the end of its line, unless it waits there already, or has been granted its turn. */
+  /** Puts the lane at the end of its wait list, unless it waits there already, or has been granted its turn. */
   enqueue(lane: Lane, standing: Standing, atMs: number): void {
     if (this.isGranted(lane)) return;
-    const line = standing === 0 ? this.#own : this.#others.getOrInsertComputed(standing, () => new Set());
-    if (lane.line === line) return;
-    moveTo(lane, line);
+    const waitList = standing === 0 ? this.#own : this.#others.getOrInsertComputed(standing, () => new Set());
+    if (lane.waitList === waitList) return;
+    moveTo(lane, waitList);
     lane.sinceMs = atMs;
   }
 
@@ -44,7 +44,7 @@ export class Band {
   }
 
   isGranted(lane: Lane): boolean {
-    return lane.line === this.#granted;
+    return lane.waitList === this.#granted;
   }
 
   /**
@@ -57,8 +57,8 @@ export class Band {
     const ownWaitMs = atMs - Math.min(own?.sinceMs ?? atMs, plainSinceMs);
     let best = own !== undefined && own.sinceMs <= plainSinceMs ? own : undefined;
     let bestMs = atMs;
-    for (const [standing, line] of this.#others) {
-      const lane = headOf(line);
+    for (const [standing, waitList] of this.#others) {
+      const lane = headOf(waitList);
       if (lane === undefined) continue;
       const waitMs = crowdsOutOthers
         ? this.#timing.patienceMs + ownWaitMs
@@ -72,8 +72,8 @@ export class Band {
   nextToJoin(atMs: number): Lane | number {
     let best: Lane | undefined;
     let [bestMs, wakeMs] = [Infinity, Infinity];
-    for (const [standing, line] of this.#others) {
-      const lane = headOf(line);
+    for (const [standing, waitList] of this.#others) {
+      const lane = headOf(waitList);
       if (lane === undefined) continue;
       const readyMs = lane.sinceMs + (standing === 'joined' ? 0 : standing * this.#timing.headStartMs);
       const overdueMs = lane.sinceMs + this.#patienceMs(standing, 0);
@@ -85,7 +85,7 @@ export class Band {
 
   /** Returns the lanes that this worker still leaves to others. */
   *leftToOthers(): Generator<Lane> {
-    for (const line of this.#others.values()) yield* line;
+    for (const waitList of this.#others.values()) yield* waitList;
   }
 
   #patienceMs(standing: Standing, ownWaitMs: number): number {
@@ -94,12 +94,12 @@ export class Band {
   }
 }
 
-/** Takes a lane out of its line, and puts it into another one if that is given. */
-export function moveTo(lane: Lane, line: Set<Lane> | undefined): void {
-  lane.line?.delete(lane);
-  lane.line = line?.add(lane);
+/** Takes a lane out of its wait list, and puts it into another one if that is given. */
+export function moveTo(lane: Lane, waitList: Set<Lane> | undefined): void {
+  lane.waitList?.delete(lane);
+  lane.waitList = waitList?.add(lane);
 }
 
-function headOf(line: ReadonlySet<Lane>): Lane | undefined {
-  return line.size === 0 ? undefined : line.values().next().value;
+function headOf(waitList: ReadonlySet<Lane>): Lane | undefined {
+  return waitList.size === 0 ? undefined : waitList.values().next().value;
 }

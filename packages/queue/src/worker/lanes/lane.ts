@@ -34,8 +34,8 @@ export class Lane {
   readonly priority: number;
   readonly group: Group<Lane>;
   readonly marks: LaneMarks;
-  /** The line in which the lane waits for its turn, and the monotonic time since which it does. */
-  line: Set<Lane> | undefined;
+  /** The wait list in which the lane waits for its turn, and the monotonic time since which it does. */
+  waitList: Set<Lane> | undefined;
   sinceMs = 0;
   cancelTimer: (() => void) | undefined;
   isReading = false;

@@ -3,7 +3,7 @@
  *
  * - _Asleep:_ no mark is due, and a timer may wait for one.
  * - _Blocked:_ the lane is due, but its group has no slot for it.
- * - _In line:_ the lane waits in its band for a turn.
+ * - _Waiting:_ the lane waits in its band for a turn.
  * - _Reading:_ its turn has come, and it has no job in memory.
  *
  * A lane is forgotten once it has no mark and is not open. So memory grows with the groups that have jobs, and not with the jobs.
