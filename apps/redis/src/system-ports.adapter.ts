@@ -1,11 +1,14 @@
 import { randomInt } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import { setTimeout as sleep } from 'node:timers/promises';
 import { inspect } from 'node:util';
 
+import { sleep, systemTimers } from '@kv/arguments';
 import { KvClient } from '@kv/client';
 
 import type { ResolvedPorts } from './ports.js';
+
+const timers = systemTimers();
+const backgroundTimers = systemTimers({ keepAlive: false });
 
 function writeWarning(message: string): void {
   process.stderr.write(`kv-redis: ${message}\n`);
@@ -26,14 +29,9 @@ export function systemPorts(endpoints: string | readonly string[], warn = writeW
         { warn: warnOnce },
       ),
     clock: { nowMs: () => Date.now(), monotonicMs: () => performance.now() },
-    timers: {
-      after(delayMs, callback) {
-        const timer = setTimeout(callback, delayMs);
-        return () => clearTimeout(timer);
-      },
-    },
-    nextTurn: (callback) => void setImmediate(callback),
-    sleep: (ms) => sleep(ms, undefined, { ref: false }),
+    timers,
+    nextTurn: (callback) => timers.nextTurn(callback),
+    sleep: (ms) => sleep(backgroundTimers, ms),
     // Each script draws a number. Unlike `randomBytes`, `randomInt` draws from a buffer, but at most 48 bits at once.
     randomInteger: () => randomInt(2 ** 27) * 2 ** 26 + randomInt(2 ** 26) || 1,
     report: (error) => process.stderr.write(`kv-redis: ${inspect(error)}\n`),

@@ -1,3 +1,5 @@
+import type { Timers } from '@kv/arguments';
+
 /** The client's source of time. The default is `systemClock()`. */
 export interface Clock {
   /** Returns milliseconds since some fixed moment, possibly with a fraction. The result never decreases. */
@@ -9,12 +11,7 @@ export interface Clock {
   nowMs?(): number;
 }
 
-export interface Timers {
-  /** Calls back once after the delay. Returns a function that cancels the timer. */
-  after(delayMs: number, callback: () => void): () => void;
-  /** Calls back in a later turn of the event loop, after pending I/O, as `setImmediate` does. */
-  nextTurn(callback: () => void): void;
-}
+export type { Timers };
 
 export interface Random {
   /** Returns an integer from 0 to 2^32 − 1. */

@@ -1,5 +1,5 @@
 /** Lists the jobs and the schedules of a queue. */
-import { checkNames, namesOf, refused } from '@kv/arguments';
+import { checkNames, namesOf, refused, textOf } from '@kv/arguments';
 
 import type { DeadJobs } from './dead-jobs.js';
 import { checkGroup } from './options.js';
@@ -8,7 +8,7 @@ import { parsed } from './stored/job-data.js';
 import { type Placement, placementOf, prefixOfGroup } from './stored/lanes.js';
 import { jobKeyOf, laneOf, stateOf, timeOf, uniqueOf } from './stored/layout.js';
 import type { Schedule } from './stored/schedule.js';
-import { type Tables, textOf } from './stored/tables.js';
+import type { Tables } from './stored/tables.js';
 
 const listedStates = ['waiting', 'delayed', 'running', 'dead'] as const;
 

@@ -1,7 +1,7 @@
-import { checkedSignal, checkNames } from '@kv/arguments';
+import { checkedSignal, checkNames, isClient, textOf } from '@kv/arguments';
 import { hasCode } from '@kv/errors';
 
-import { type QueueStore, type Table, textOf } from './stored/tables.js';
+import type { QueueStore, Table } from './stored/tables.js';
 
 const optionNames = new Set(['signal']);
 
@@ -15,7 +15,7 @@ export async function* queueNames(
   const signal = checkedSignal(checkNames(options, optionNames).signal);
   const queues = store.namespace('queue').typed() as Table<unknown>;
   // An embedded store takes no signal.
-  const range = signal === undefined || !('getMetadata' in store) ? {} : { signal };
+  const range = signal === undefined || !isClient(store) ? {} : { signal };
   let name: string | undefined;
   do {
     // The semicolon follows the colon, so this bound lies behind all keys of the last queue.

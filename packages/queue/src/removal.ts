@@ -1,10 +1,12 @@
 /** Removes unfinished jobs, and tells the workers. */
+import { textOf } from '@kv/arguments';
+
 import type { DeadJobs } from './dead-jobs.js';
 import { batchJobsMax } from './limits.js';
 import { cancelPrefix, placementOf, prefixOfGroup } from './stored/lanes.js';
 import { endOf, jobKeyOf, stateOf } from './stored/layout.js';
 import { markIn } from './stored/marks.js';
-import { type AnyTransaction, type Tables, textOf, unlessFull } from './stored/tables.js';
+import { type AnyTransaction, type Tables, unlessFull } from './stored/tables.js';
 
 /** A worker that misses the signal for this long learns of the removal when it extends its lease. */
 const signalMs = 10_000;

@@ -3,6 +3,8 @@
  * not import this package.
  */
 
+import type { Timers } from '@kv/arguments';
+
 export interface Clock {
   /** Returns Unix milliseconds. The time may jump. */
   nowMs(): number;
@@ -10,12 +12,7 @@ export interface Clock {
   monotonicMs(): number;
 }
 
-export interface Timers {
-  /** Calls back once, after the delay. Returns a function that cancels the call. */
-  after(delayMs: number, callback: () => void): () => void;
-  /** Calls back in a later turn of the event loop, after pending I/O. */
-  nextTurn(callback: () => void): void;
-}
+export type { Timers };
 
 export interface Logger {
   debug(fields: object, message: string): void;

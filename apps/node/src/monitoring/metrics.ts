@@ -1,4 +1,5 @@
 /** The text of `/metrics`. The parts of a node count by themselves, and prom-client is given their totals when somebody scrapes. */
+import { nextTurn } from '@kv/arguments';
 import { type Metric, Registry } from 'prom-client';
 
 import type { Timers } from '../ports.js';
@@ -34,7 +35,7 @@ export async function formatMetrics(
   timers: Timers,
 ): Promise<string> {
   const step = <T>(work: () => T | Promise<T>): Promise<T> =>
-    new Promise<void>((resolve) => timers.nextTurn(resolve)).then(work);
+    nextTurn(timers).then(work);
   const figures = await step(readFigures);
   const durations = await step(() => durationsOf(calls));
   const texts = [

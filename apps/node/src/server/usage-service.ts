@@ -1,5 +1,6 @@
 /** Serves `Usage` and `Top`: it merges a sample of each member, and adds it up. Members sample only keys that the caller may read. */
 import { refusalOf, startsWith } from '@kv/access';
+import { nextTurn } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { KeyTraffic, MemberQuota, MemoryUse, UserTraffic } from '@kv/proto';
 import type { SampleResponse } from '@kv/proto/internal';
@@ -95,7 +96,6 @@ export function createUsageService(ports: UsageServicePorts): UsageService {
 function createGatherer({ views, peers, sampler, members, timers }: UsageServicePorts) {
   let calls = 0;
   // Making, merging and adding up a sample each take some milliseconds, so clients are served in between.
-  const nextTurn = () => new Promise<void>((resolve) => timers.nextTurn(resolve));
   return async (question: SampleQuestion, sample: KeySample, signal: AbortSignal) => {
     if (calls >= usageCallsMax) {
       const message = `this node already serves ${calls} calls of kv usage and kv top`;
@@ -114,7 +114,7 @@ function createGatherer({ views, peers, sampler, members, timers }: UsageService
       const response = await ask(member);
       if (response === undefined) missingMembers.push(member.id);
       else {
-        await nextTurn();
+        await nextTurn(timers);
         sample.merge(response);
         answers.push({ member: member.id, quotas: response.quotas, users: response.users });
       }
@@ -125,7 +125,7 @@ function createGatherer({ views, peers, sampler, members, timers }: UsageService
     await Promise.allSettled(merges);
     calls -= 1;
     await Promise.all(merges);
-    await nextTurn();
+    await nextTurn(timers);
     return { answers, missingMembers: missingMembers.sort() };
   };
 }

@@ -1,5 +1,6 @@
 /** Takes this node's samples: of its records for `kv usage`, and of its clients' operations for `kv top`. */
 import { startsWith } from '@kv/access';
+import { nextTurn } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { SampleRequest, SampleResponse } from '@kv/proto/internal';
 import type { StorageEngine } from '@kv/storage';
@@ -52,7 +53,7 @@ export class Sampler {
       const endsAtMs = clock.monotonicMs() + walkSliceMs;
       do hasMore = walk.step(recordsPerStep);
       while (hasMore && clock.monotonicMs() < endsAtMs);
-      await new Promise<void>((resolve) => timers.nextTurn(resolve));
+      await nextTurn(timers);
     }
     return { ...sample.toMessage(), quotas: quotas?.list() ?? [], users: [] };
   }

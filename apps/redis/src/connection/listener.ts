@@ -4,11 +4,12 @@ import { type AddressInfo, createServer, type Server, type Socket } from 'node:n
 import { createServer as createTlsServer } from 'node:tls';
 import { isDeepStrictEqual } from 'node:util';
 
+import type { DelayTimers } from '@kv/arguments';
 import { checkedServerTls, KvError } from '@kv/client';
 
 import { handshakeMs, lingerMs } from '../limits.js';
 import type { ListenTls, ResolvedOptions } from '../options.js';
-import type { Listener, ResolvedPorts, Timers } from '../ports.js';
+import type { Listener, ResolvedPorts } from '../ports.js';
 
 /**
  * Sockets may be half-open, because a client may close its side after its last command and still wait for the replies. Keep-alive detects
@@ -108,7 +109,7 @@ function tlsServerOf(
   return { server: server.prependListener('connection', renew), expiresAtMs };
 }
 
-function refuse(socket: Socket, timers: Timers): void {
+function refuse(socket: Socket, timers: DelayTimers): void {
   socket.on('error', () => undefined).resume();
   socket.end('-ERR max number of clients reached\r\n');
   const cancel = timers.after(lingerMs, () => socket.destroy());

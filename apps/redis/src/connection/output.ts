@@ -1,7 +1,8 @@
 import type { Writable } from 'node:stream';
 
+import type { DelayTimers } from '@kv/arguments';
+
 import { lingerMs, socketBytesMax } from '../limits.js';
-import type { Timers } from '../ports.js';
 import type { Reply } from '../resp/reply.js';
 import { type Protocol, Writer } from '../resp/writer.js';
 import type { HeldValues } from './shared-values.js';
@@ -9,7 +10,7 @@ import type { HeldValues } from './shared-values.js';
 /** The replies that a client has not read. The socket gets them piece by piece, because a TLS socket copies all that it is given. */
 export class Output {
   readonly #socket: Writable;
-  readonly #timers: Timers;
+  readonly #timers: DelayTimers;
   readonly #values: HeldValues;
   readonly #writer = new Writer((value) => this.#share(value));
   /** The chunks that were taken from the writer, in reverse order, so that `pop` returns the next one. */
@@ -21,7 +22,7 @@ export class Output {
   #sharedBytes = 0;
   #cancelLinger: (() => void) | undefined;
 
-  constructor(socket: Writable, timers: Timers, values: HeldValues) {
+  constructor(socket: Writable, timers: DelayTimers, values: HeldValues) {
     this.#socket = socket;
     this.#timers = timers;
     this.#values = values;

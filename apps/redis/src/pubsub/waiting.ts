@@ -1,4 +1,5 @@
-import type { Timers } from '../ports.js';
+import type { DelayTimers } from '@kv/arguments';
+
 
 export type Deferred = PromiseWithResolvers<void>;
 
@@ -10,7 +11,7 @@ export function deferred(): Deferred {
 }
 
 /** Returns whether the work is done in time. It rejects if the work does so in time. */
-export function isDoneWithin(timers: Timers, ms: number, work: Promise<unknown>): Promise<boolean> {
+export function isDoneWithin(timers: DelayTimers, ms: number, work: Promise<unknown>): Promise<boolean> {
   return new Promise((resolve, reject) => {
     const cancel = timers.after(ms, () => resolve(false));
     work.then(() => resolve(true), reject).finally(cancel);

@@ -1,6 +1,7 @@
+import type { DelayTimers } from '@kv/arguments';
+
 import { keyNameOf, type Plan, usesOf } from '../commands/step.js';
 import { pausedWritesMsMax } from '../limits.js';
-import type { Timers } from '../ports.js';
 
 export interface Pause {
   readonly names: ReadonlySet<string>;
@@ -10,10 +11,10 @@ export interface Pause {
 
 /** The keys that the connections of one user do not write for a moment, so that a wave finds them unchanged. Unlike a hold, it needs no call. */
 export class PausedWrites {
-  readonly #timers: Timers;
+  readonly #timers: DelayTimers;
   readonly #pauses = new Set<Pause>();
 
-  constructor(timers: Timers) {
+  constructor(timers: DelayTimers) {
     this.#timers = timers;
   }
 

@@ -1,10 +1,11 @@
 /** The retries of commands that wait through an outage or overload. Only an attempt that has had no effect is repeated. */
+import { type DelayTimers, sleep } from '@kv/arguments';
 import { isKvError } from '@kv/client';
 
 import { nameOf } from '../commands/step.js';
 import type { Turn } from '../commands/turn.js';
 import { retryPauseMs } from '../limits.js';
-import type { Client, Clock, Timers } from '../ports.js';
+import type { Client, Clock } from '../ports.js';
 import { CommandError } from '../resp/errors.js';
 import { isPassing } from './failures.js';
 import { isOverdue, timeoutMsOfAll, type Work } from './job.js';
@@ -18,7 +19,7 @@ export function isTryAgain(error: unknown): boolean {
 }
 
 /** Repeats the work for as long as it fails with `TRYAGAIN` and the command may wait. The work must be safe to repeat. */
-export async function retrying<T>(timers: Timers, turn: Turn, work: (turn: Turn) => Promise<T>): Promise<T> {
+export async function retrying<T>(timers: DelayTimers, turn: Turn, work: (turn: Turn) => Promise<T>): Promise<T> {
   for (;;) {
     try {
       return await work(turn);
@@ -33,7 +34,7 @@ export async function retrying<T>(timers: Timers, turn: Turn, work: (turn: Turn)
  * no longer wanted. A write that stood in for the probe would often end `UNKNOWN`, and could take effect after its client has left.
  */
 export async function recovers(
-  timers: Timers,
+  timers: DelayTimers,
   isWanted: () => boolean,
   probe: () => Promise<unknown>,
 ): Promise<boolean> {
@@ -64,8 +65,8 @@ export async function rehearse(
   return !jobs.some(({ turn }) => isOverdue(turn, clock.monotonicMs()));
 }
 
-async function pause(timers: Timers, isWanted: () => boolean): Promise<boolean> {
+async function pause(timers: DelayTimers, isWanted: () => boolean): Promise<boolean> {
   if (!isWanted()) return false;
-  await new Promise<void>((resolve) => timers.after(retryPauseMs, resolve));
+  await sleep(timers, retryPauseMs);
   return isWanted();
 }

@@ -1,12 +1,12 @@
-import { Buffer } from 'node:buffer';
 import { emitWarning } from 'node:process';
 
 import { hasCode, type KvError } from '@kv/errors';
 
-import { bytesOf, isBytes, nameOfType } from '../encoding/bytes.js';
+import { bytesOf, nameOfType } from '../encoding/bytes.js';
 import { type IfPresentOptions, refuseConditions, type VersionFields } from '../options/conditions.js';
 import { hashedKey, isHashed, isLong, packEntry, tryUnpackEntry, unpackEntry } from './long-keys.js';
 import { sha256 } from './sha256.adapter.js';
+import { isClient, nameOfStore, textOf } from './store-kinds.js';
 
 /**
  * A namespace of a client holds its prefix under this symbol, because a property `prefix` may be a subclass's own. The symbol is
@@ -90,7 +90,7 @@ export class PrefixedStore {
     if (isTyped(store)) emitWarning(typedStoreMessage, { code: 'KV_TYPED_STORE' });
     this.#store = store;
     this.#prefix = prefix;
-    this.#isClient = 'getMetadata' in store;
+    this.#isClient = isClient(store);
     this.#withoutPrevious = this.#isClient ? { previous: false } : undefined;
     // A plain read would reach the `get` trap of a wrapper's Proxy, which may expect only names of methods.
     const outer: unknown = Object.getOwnPropertyDescriptor(store, namespacePrefix)?.value;
@@ -99,7 +99,7 @@ export class PrefixedStore {
 
   get(key: string): Promise<string | undefined> {
     return this.#at(key, async (stored) => {
-      const value = textOf(await this.#store.get(stored));
+      const value = textIfPresent(await this.#store.get(stored));
       return value !== undefined && isHashed(stored) ? unpackEntry(value)[1] : value;
     });
   }
@@ -167,10 +167,10 @@ export class PrefixedStore {
   /** Lists the keys that begin with `base`. It reads a value only if that holds a long key. */
   async *eachKey(base = ''): AsyncGenerator<string, void, undefined> {
     for await (const key of this.#store.keys(this.#rangeOf(base))) {
-      const stored = textOf(key)!;
+      const stored = textOf(key);
       if (!isHashed(stored)) yield stored.slice(this.#prefix.length);
       else {
-        const packed = textOf(await this.#store.get(stored));
+        const packed = textIfPresent(await this.#store.get(stored));
         if (packed !== undefined) yield unpackEntry(packed)[0];
       }
     }
@@ -178,10 +178,10 @@ export class PrefixedStore {
 
   async *entries(base = ''): AsyncGenerator<[key: string, value: string], void, undefined> {
     for await (const [key, value] of this.#store.entries(this.#rangeOf(base))) {
-      const stored = textOf(key)!;
+      const stored = textOf(key);
       yield isHashed(stored)
-        ? unpackEntry(textOf(value)!)
-        : [stored.slice(this.#prefix.length), textOf(value)!];
+        ? unpackEntry(textOf(value))
+        : [stored.slice(this.#prefix.length), textOf(value)];
     }
   }
 
@@ -202,7 +202,7 @@ export class PrefixedStore {
         yield event;
         continue;
       }
-      const stored = textOf(event.key)!;
+      const stored = textOf(event.key);
       const text = event.type === 'put' ? textOf(event.value) : undefined;
       if (!isHashed(stored)) {
         yield { type: event.type, key: stored.slice(this.#prefix.length), value: text };
@@ -262,9 +262,8 @@ export function lifetimeUntil(expiresAtMs: number): Lifetime {
   return expiresAtMs > foreverMs ? {} : { expiresAtMs };
 }
 
-/** A store whose encoding is `binary` gives bytes for the text that was put. */
-function textOf(stored: unknown): string | undefined {
-  return isBytes(stored) ? Buffer.from(stored).toString() : (stored as string | undefined);
+function textIfPresent(stored: unknown): string | undefined {
+  return stored === undefined ? undefined : textOf(stored);
 }
 
 function storedText(stored: string, { key, value }: { key: string; value: string }): string {
@@ -274,7 +273,7 @@ function storedText(stored: string, { key, value }: { key: string; value: string
 function textEntryOf(stored: string, entry: unknown): TextEntry | undefined {
   if (entry === undefined) return undefined;
   const { value, version, expiresAtMs } = entry as Omit<TextEntry, 'digest'>;
-  const text = textOf(value)!;
+  const text = textOf(value);
   return {
     value: isHashed(stored) ? unpackEntry(text)[1] : text,
     version,
@@ -290,7 +289,3 @@ function isTyped(store: Partial<AnyStore>): boolean {
 const typedStoreMessage =
   'store: a typed client or typed store cannot clear, and encodes each value twice; ' +
   'pass the client, namespace or store without typed(), and a new prefix if entries are stored already';
-
-function nameOfStore(given: unknown): string {
-  return given instanceof Promise ? 'a promise: await it' : nameOfType(given);
-}

@@ -2,6 +2,7 @@
 import { type ErrorReason, KvError } from '@kv/errors';
 
 import { listenToMany } from '../options/signals.js';
+import type { DelayTimers } from '../time/timers.js';
 
 export interface WaitsOptions {
   /** Makes the error of a wait that `close()` has ended. */
@@ -14,7 +15,7 @@ export interface WaitsOptions {
 
 export interface TimePorts {
   readonly clock: { monotonicMs(): number };
-  readonly timers: { after(delayMs: number, callback: () => void): () => void };
+  readonly timers: DelayTimers;
 }
 
 export interface WaitBounds {

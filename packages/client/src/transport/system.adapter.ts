@@ -1,12 +1,11 @@
 import { randomFillSync } from 'node:crypto';
 import { performance } from 'node:perf_hooks';
-import timers from 'node:timers';
 
-import { timeoutMsMax } from '../limits.js';
+import { SystemTimer, systemTimers as realTimers } from '@kv/arguments';
+
 import type { Clock, Random, Timers } from '../ports.js';
 
-/** The real timers are captured here. Fake timers that an application's test installs later would stop every operation, and those of jsdom lack `unref`. */
-const { setTimeout, clearTimeout, setImmediate, clearImmediate } = timers;
+/** The clock is captured on import, as the real timers are, so that fake timers of a test do not stop it. */
 const monotonicMs = performance.now.bind(performance);
 
 export function systemClock(): Required<Clock> {
@@ -14,44 +13,18 @@ export function systemClock(): Required<Clock> {
   return { monotonicMs, nowMs: () => Date.now() };
 }
 
-/** Fires only after the sockets have been read. After a long turn of the event loop, a time-out must not overtake an answer that has arrived. */
-class Timer {
-  readonly #timeout: NodeJS.Timeout;
-  #immediate: NodeJS.Immediate | undefined;
-
-  constructor(delayMs: number, callback: () => void) {
-    // A delay above the maximum would fire at once. Capping it costs only a fraction of a millisecond.
-    this.#timeout = setTimeout(
-      () => (this.#immediate = setImmediate(callback)),
-      Math.min(delayMs, timeoutMsMax),
-    );
-  }
-
-  unref(): void {
-    this.#timeout.unref();
-  }
-
-  cancel(): void {
-    clearTimeout(this.#timeout);
-    clearImmediate(this.#immediate);
-  }
-}
-
-/** @param options.keepAlive Whether a pending timer keeps the process alive. */
+/**
+ * Returns the real timers, whose time-outs do not overtake an answer that has arrived.
+ *
+ * @param options.keepAlive Whether a pending timer keeps the process alive.
+ */
 export function systemTimers({ keepAlive = true }: { readonly keepAlive?: boolean } = {}): Timers {
-  return {
-    after(delayMs, callback) {
-      const timer = new Timer(delayMs, callback);
-      if (!keepAlive) timer.unref();
-      return () => timer.cancel();
-    },
-    nextTurn: (callback) => void setImmediate(callback),
-  };
+  return realTimers({ keepAlive, waitsForReads: true });
 }
 
 /** Returns timers that keep the process alive until `unref()` is called, which also applies to those already pending. */
 export function backgroundTimers(): Timers & { unref(): void } {
-  const waiting = new Set<Timer>();
+  const waiting = new Set<SystemTimer>();
   let keepsAlive = true;
   return {
     ...systemTimers(),
@@ -64,9 +37,8 @@ export function backgroundTimers(): Timers & { unref(): void } {
         cancel();
         callback();
       };
-      const timer = new Timer(delayMs, fire);
+      const timer = new SystemTimer(delayMs, fire, { keepAlive: keepsAlive, waitsForReads: true });
       if (keepsAlive) waiting.add(timer);
-      else timer.unref();
       return cancel;
     },
     unref() {

@@ -1,6 +1,8 @@
 /** Reads the first jobs of a queue or of its lanes, and passes over the backlogs behind them. */
+import { textOf } from '@kv/arguments';
+
 import { endOf, laneOf, stateOf, type StoredJob } from './layout.js';
-import { type Table, type Tables, textOf } from './tables.js';
+import type { Table, Tables } from './tables.js';
 
 export interface FrontJob {
   readonly key: string;

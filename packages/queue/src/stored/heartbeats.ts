@@ -1,7 +1,9 @@
 /** The heartbeat of a worker carries its metrics. That of a worker of 0.16 is a number. */
 import { emitWarning } from 'node:process';
 
-import { type Tables, textOf } from './tables.js';
+import { textOf } from '@kv/arguments';
+
+import type { Tables } from './tables.js';
 
 export interface WorkerMetrics {
   readonly running: number;

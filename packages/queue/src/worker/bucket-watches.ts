@@ -1,5 +1,7 @@
+import { textOf } from '@kv/arguments';
+
 import { bucketMs, prefixOfBucket, timeOf } from '../stored/layout.js';
-import { type Tables, textOf } from '../stored/tables.js';
+import type { Tables } from '../stored/tables.js';
 import type { Candidate } from './lease.js';
 
 export interface WatchListener {

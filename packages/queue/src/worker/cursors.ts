@@ -2,8 +2,10 @@
  * A worker's way through the keys of the due jobs. The front cursor takes the worker's own share. The back cursor follows it, and
  * takes what is still there: the jobs of stuck workers, and jobs that were stored after the front had passed their keys.
  */
+import { textOf } from '@kv/arguments';
+
 import { before, earlier, stampOf, stateOf, type StoredJob, timeOf } from '../stored/layout.js';
-import { type Entry, type Tables, textOf } from '../stored/tables.js';
+import type { Entry, Tables } from '../stored/tables.js';
 import type { Roster } from './roster.js';
 
 export interface ReadRequest {

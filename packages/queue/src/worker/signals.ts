@@ -1,6 +1,8 @@
 /** Follows the keys under `live:` with one watch, and knows from them whether jobs may start. */
+import { textOf } from '@kv/arguments';
+
 import { cancelPrefix, limitedKey, pausedKey } from '../stored/lanes.js';
-import { type Tables, textOf, unlessFull } from '../stored/tables.js';
+import { type Tables, unlessFull } from '../stored/tables.js';
 import { Sleeper } from './sleeper.js';
 
 export interface SignalListener {

@@ -26,8 +26,8 @@ export const clientRegressions: readonly ClientRegression[] = [
     replacements: [
       {
         file: 'client/operations/lifecycle/backoff.js',
-        code: 'backoffMsFirst * 2 **',
-        instead: '2 * backoffMsFirst * 2 **',
+        code: 'firstMs: backoffMsFirst',
+        instead: 'firstMs: 2 * backoffMsFirst',
       },
     ],
   },

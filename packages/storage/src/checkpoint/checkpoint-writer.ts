@@ -1,3 +1,4 @@
+import { nextTurn } from '@kv/arguments';
 import type { Timestamp } from '@kv/hlc';
 
 import { bytesOfParts } from '../files/parts.js';
@@ -95,11 +96,7 @@ async function writeRecords(
     syncedBytes = bytes;
   };
   for (let first = true; !cursor.done; first = false) {
-    if (!first) {
-      await new Promise<void>((resolve) => {
-        timers.nextTurn(resolve);
-      });
-    }
+    if (!first) await nextTurn(timers);
     task.beforeSlice();
     const batches = nextBatches(task, buffers);
     if (batches.length > 0) await write(batches);

@@ -1,23 +1,6 @@
 import { Buffer } from 'node:buffer';
 
-import {
-  addToCounter,
-  checkedSignal,
-  checkNames,
-  type Commit as AnyCommit,
-  type CommitResult as AnyCommitResult,
-  type EncodedCommit,
-  type EncodedWrite,
-  type HelperTransaction,
-  mapPlaces,
-  namesOf,
-  parseCounter,
-  type Replaced,
-  type Transaction as AnyTransaction,
-  type TransactionOptions,
-  Transactions,
-  Waits,
-} from '@kv/arguments';
+import { addToCounter, checkedSignal, checkNames, type Commit as AnyCommit, type CommitResult as AnyCommitResult, type EncodedCommit, type EncodedWrite, type HelperTransaction, mapPlaces, namesOf, nextTurn, parseCounter, type Replaced, type Transaction as AnyTransaction, type TransactionOptions, Transactions, Waits } from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 
 import type { LocalEngine } from '../engine/local-engine.js';
@@ -90,7 +73,7 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
       commit: async (commit) => {
         const result = await apply(commit, { ...parts, clock, keys });
         // A store in memory waits for no I/O, so a loop of retries would keep all timers from firing.
-        if (!result.applied) await new Promise<void>((resolve) => timers.nextTurn(resolve));
+        if (!result.applied) await nextTurn(timers);
         return result;
       },
     });

@@ -1,3 +1,5 @@
+import { nextTurn } from '@kv/arguments';
+
 import type { KeyView } from '../memory/key-order/key-view.js';
 import { entriesPerTurn } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
@@ -103,8 +105,6 @@ class AsyncEntryIterator<Item> implements AsyncIterableIterator<Item, undefined>
 
   #turn(): Promise<void> {
     this.#inTurn = 0;
-    return new Promise((resolve) => {
-      this.#timers.nextTurn(resolve);
-    });
+    return nextTurn(this.#timers);
   }
 }

@@ -1,3 +1,4 @@
+import { backoffMs, sleep } from '@kv/arguments';
 import { factsOf, isKvError, KvError } from '@kv/errors';
 
 import { lockPauseMsMax } from '../limits.js';
@@ -10,7 +11,7 @@ export async function waitingForLock<Opened>(
   { clock, timers }: { readonly clock: Clock; readonly timers: Timers },
 ): Promise<Opened> {
   const endsAtMs = clock.monotonicMs() + lockTimeoutMs;
-  for (let pauseMs = 1; ; pauseMs = Math.min(2 * pauseMs, lockPauseMsMax)) {
+  for (let round = 0; ; round += 1) {
     try {
       return await open();
     } catch (error) {
@@ -20,7 +21,8 @@ export async function waitingForLock<Opened>(
         const advice = `To read beside it, open with readOnly: true. To wait for it, raise lockTimeoutMs, which is ${lockTimeoutMs}`;
         throw new KvError(error.code, `${error.message}. ${advice}`, factsOf(error));
       }
-      await new Promise<void>((resolve) => timers.after(Math.min(pauseMs, leftMs), resolve));
+      const pauseMs = backoffMs(round, { firstMs: 1, maxMs: lockPauseMsMax });
+      await sleep(timers, Math.min(pauseMs, leftMs));
     }
   }
 }

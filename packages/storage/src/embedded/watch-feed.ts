@@ -9,7 +9,7 @@
  * one page, and skips states. A page is held back until its content is durable. It waits for no later write,
  * or a backlog would shrink by one page for each sync.
  */
-import { throwIfAborted } from '@kv/arguments';
+import { nextTurn, throwIfAborted } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import {
   type KeyName,
@@ -170,7 +170,7 @@ export class WatchFeed {
    * watches, would block it.
    */
   async #turn(): Promise<void> {
-    await new Promise<void>((resolve) => this.#parts.timers.nextTurn(resolve));
+    await nextTurn(this.#parts.timers);
     throwIfAborted(this.#end.signal);
   }
 

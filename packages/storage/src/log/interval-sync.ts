@@ -1,12 +1,13 @@
-import type { Timers } from '../ports.js';
+import type { DelayTimers } from '@kv/arguments';
+
 
 /** Schedules the sync of durability `interval`, one interval after the first unsynced write. */
 export class IntervalSync {
-  readonly #timers: Pick<Timers, 'after'>;
+  readonly #timers: DelayTimers;
   readonly #intervalMs: number;
   #cancel: (() => void) | undefined;
 
-  constructor(timers: Pick<Timers, 'after'>, intervalMs: number) {
+  constructor(timers: DelayTimers, intervalMs: number) {
     this.#timers = timers;
     this.#intervalMs = intervalMs;
   }

@@ -1,24 +1,26 @@
+import { backoffMs, type DelayTimers } from '@kv/arguments';
+
 import { diskFullRetryMsMax, diskFullRetryMsMin } from '../limits.js';
-import type { Timers } from '../ports.js';
 
 /** Schedules the retries on a full disk or a blocked file, with exponential backoff. */
 export class RetryTimer {
-  readonly #timers: Pick<Timers, 'after'>;
-  #delayMs = diskFullRetryMsMin;
+  readonly #timers: DelayTimers;
+  #round = 0;
   #cancel: (() => void) | undefined;
 
-  constructor(timers: Pick<Timers, 'after'>) {
+  constructor(timers: DelayTimers) {
     this.#timers = timers;
   }
 
   start(again: () => void): void {
     this.#cancel?.();
-    this.#cancel = this.#timers.after(this.#delayMs, again);
-    this.#delayMs = Math.min(this.#delayMs * 2, diskFullRetryMsMax);
+    const delayMs = backoffMs(this.#round, { firstMs: diskFullRetryMsMin, maxMs: diskFullRetryMsMax });
+    this.#cancel = this.#timers.after(delayMs, again);
+    this.#round += 1;
   }
 
   reset(): void {
-    this.#delayMs = diskFullRetryMsMin;
+    this.#round = 0;
   }
 
   cancel(): void {

@@ -1,3 +1,5 @@
+import { nextTurn } from '@kv/arguments';
+
 import { type BatchHeader, batchHeaderBytes } from '../format/frame.js';
 import type { RecoverySegment } from '../memory/record-memory.js';
 import { hashSliceBytes } from '../memory/records/record-words.js';
@@ -237,9 +239,7 @@ export class RecordWalk {
   async #nextTurn(): Promise<void> {
     this.#budget = sliceBytes;
     do {
-      await new Promise<void>((resolve) => {
-        this.#timers.nextTurn(resolve);
-      });
+      await nextTurn(this.#timers);
     } while (this.#tidyUp());
   }
 

@@ -1,3 +1,5 @@
+import { nextTurn } from '@kv/arguments';
+
 import { readFully } from '../files/read-fully.js';
 import {
   type BatchHeader,
@@ -146,8 +148,6 @@ async function isIntact(
   for (;;) {
     const step = steps.next();
     if (step.done === true) return step.value.intact.length === 2 * header.records;
-    await new Promise<void>((resolve) => {
-      timers.nextTurn(resolve);
-    });
+    await nextTurn(timers);
   }
 }

@@ -1,12 +1,13 @@
+import { type DelayTimers, sleep } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { fileErrorCode, isOutOfDescriptors } from '../files/file-errors.js';
 import { blockedFileMsMax, blockedFilePauseMsMax } from '../limits.js';
-import type { FileSystem, Logger, Timers } from '../ports.js';
+import type { FileSystem, Logger } from '../ports.js';
 
 export interface RetryPorts {
   /** Callers await the retries, so these timers must keep the process alive. */
-  readonly timers: Pick<Timers, 'after'>;
+  readonly timers: DelayTimers;
   /** The value of `process.platform`, which decides what an error code means. */
   readonly platform: string;
   readonly logger?: Logger | undefined;
@@ -38,7 +39,7 @@ export function retryingFileSystem(fileSystem: FileSystem, ports: RetryPorts): F
         if (waitedMs === 0) ports.logger?.warn({ err: error }, 'a file operation is blocked, and is retried');
       }
       const pauseMs = Math.min(waitedMs + 1, blockedFilePauseMsMax);
-      await new Promise<void>((resolve) => ports.timers.after(pauseMs, resolve));
+      await sleep(ports.timers, pauseMs);
       waitedMs += pauseMs;
     }
   }

@@ -2,6 +2,7 @@
  * A node with an empty directory looks for a cluster before it creates one (rule *Bootstrap*). It asks the listed members, or waits
  * to be called.
  */
+import { sleep } from '@kv/arguments';
 import { hasCode, isKvError } from '@kv/errors';
 import type { View } from '@kv/membership';
 import type { DescribeResponse } from '@kv/proto';
@@ -72,7 +73,7 @@ export async function findCluster(told: Told, ports: Ports): Promise<FoundCluste
     }
     if (!said.has(reason)) logger.warn({ join: addresses.join() }, reason);
     said.add(reason);
-    await new Promise<void>((resolve) => void timers.after(joinRetryMs, resolve));
+    await sleep(timers, joinRetryMs);
   }
 }
 

@@ -1,3 +1,4 @@
+import { backoffMs } from '@kv/arguments';
 import { hasCode } from '@kv/errors';
 import type { MemberAddress, View } from '@kv/membership';
 
@@ -22,7 +23,7 @@ interface News {
  */
 export class ViewLearner {
   readonly #ports: ViewLearnerPorts;
-  #failure: { readonly error: unknown; readonly pauseMs: number; readonly retryAtMs: number } | undefined;
+  #failure: { readonly error: unknown; readonly round: number; readonly retryAtMs: number } | undefined;
   #learning: Promise<unknown> = Promise.resolve();
 
   constructor(ports: ViewLearnerPorts) {
@@ -56,8 +57,9 @@ export class ViewLearner {
       this.#failure = undefined;
     } catch (error) {
       if (hasCode(error, 'closed')) throw error;
-      const pauseMs = last === undefined ? viewRetryMsFirst : Math.min(2 * last.pauseMs, viewRetryMsMax);
-      this.#failure = { error, pauseMs, retryAtMs: clock.monotonicMs() + pauseMs };
+      const round = last === undefined ? 0 : last.round + 1;
+      const pauseMs = backoffMs(round, { firstMs: viewRetryMsFirst, maxMs: viewRetryMsMax });
+      this.#failure = { error, round, retryAtMs: clock.monotonicMs() + pauseMs };
       logger.warn(
         { err: error, pauseMs },
         'this node cannot store a newer view: check that its disk has room',

@@ -11,7 +11,7 @@ import { boundKeptMs } from '../../limits/retries.js';
 import { closedError } from '../../nodes/health/failure.js';
 import type { EndpointPool } from '../../nodes/pool/endpoint-pool.js';
 import { isLockEntry } from '../../operations/kinds/lock-entry.js';
-import { backoffMs } from '../../operations/lifecycle/backoff.js';
+import { jitteredBackoffMs } from '../../operations/lifecycle/backoff.js';
 import type { Bounds } from '../../operations/lifecycle/operation-traits.js';
 import type { LockOptions, ResolvedOptions, WatchLockOptions } from '../../options.js';
 import type { Timers } from '../../ports.js';
@@ -163,7 +163,7 @@ export class Locks<K extends AnyEncoding> {
   }
 
   #backoffMs(round: number): number {
-    return backoffMs(round, { maxMs: lockPollMsMax, random: this.#ports.random });
+    return jitteredBackoffMs(round, { maxMs: lockPollMsMax, random: this.#ports.random });
   }
 
   async #hold(call: LockCall, claim: Claim, onEnd?: () => void): Promise<Lock> {

@@ -23,7 +23,7 @@ import {
   placeRenewalMs,
 } from '../../limits.js';
 import { isLockEntry } from '../../operations/kinds/lock-entry.js';
-import { backoffMs } from '../../operations/lifecycle/backoff.js';
+import { jitteredBackoffMs } from '../../operations/lifecycle/backoff.js';
 import type { Bounds } from '../../operations/lifecycle/operation-traits.js';
 import type { StoredEntry } from '../updates/stored-entries.js';
 import type { ResumingWatches } from '../watches/resuming-watches.js';
@@ -353,7 +353,7 @@ export class Waiter {
   }
 
   #backoffMs(): number {
-    return backoffMs(this.#polls, { maxMs: lockPollMsMax, random: this.#ports.random }) + 3 * this.#tripMs;
+    return jitteredBackoffMs(this.#polls, { maxMs: lockPollMsMax, random: this.#ports.random }) + 3 * this.#tripMs;
   }
 
   get #isAtFront(): boolean {

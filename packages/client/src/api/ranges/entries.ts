@@ -1,4 +1,4 @@
-import { type FailedCall, withCall } from '@kv/arguments';
+import { type FailedCall, nextTurn, withCall } from '@kv/arguments';
 import type { RangeRequest, RangeResponse, ScanEntry } from '@kv/proto';
 
 import type { Timers } from '../../ports.js';
@@ -97,7 +97,7 @@ export class EntryIterator<Item> implements AsyncIterableIterator<Item, undefine
     this.#ahead = this.#of.ask(this.#request, () => this.#request !== undefined);
     this.#ahead.catch(() => undefined);
     // The request is sent at the end of the turn, and the caller's loop might never yield to the event loop.
-    await new Promise<void>((resolve) => this.#of.timers.nextTurn(resolve));
+    await nextTurn(this.#of.timers);
   }
 
   #take(): IteratorResult<Item, undefined> {

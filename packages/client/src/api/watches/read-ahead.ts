@@ -1,4 +1,4 @@
-import { throwIfAborted } from '@kv/arguments';
+import { nextTurn, throwIfAborted } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { Backlog, backlogBytesMax, type StoredEvent, type WatchedCopy } from '@kv/watch';
 
@@ -65,7 +65,7 @@ export class ReadAhead {
       }
       // Wait a turn, so that pages which arrive together are merged first. There are many after a reader has blocked the event
       // loop.
-      await this.#nextTurn();
+      await nextTurn(this.#ports.timers);
       this.#checkFreshness();
       yield this.#slice();
     }
@@ -83,12 +83,8 @@ export class ReadAhead {
       if (page.syncedAtMs !== 0) this.hasToldMark = true;
       if (this.hasToldMark && !this.#options.isBatched) return events;
       yield events;
-      if (page.entries.length > 0) await this.#nextTurn();
+      if (page.entries.length > 0) await nextTurn(this.#ports.timers);
     }
-  }
-
-  #nextTurn(): Promise<void> {
-    return new Promise((resolve) => this.#ports.timers.nextTurn(resolve));
   }
 
   async #receive(): Promise<never> {

@@ -3,6 +3,7 @@
  * cluster (`choose-cluster.ts`). It stays with an endpoint that works, and moves to the next when that one fails. Where it begins is
  * random, so that many clients with the same list spread over the nodes. A nearer node (`health/nearness.ts`) takes its place while that answers.
  */
+import { backoffMs } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { CheckResponse, DescribeResponse, StatusResponse } from '@kv/proto';
 
@@ -381,7 +382,7 @@ export class EndpointPool {
   #noteHealthCheck(member: Member): void {
     member.failures = member.contact === undefined ? member.failures + 1 : 0;
     if (member.failures === 0) return;
-    const pauseMs = Math.min(memberRetryMsMax, memberRetryMsFirst * 2 ** Math.min(member.failures - 1, 20));
+    const pauseMs = backoffMs(member.failures - 1, { firstMs: memberRetryMsFirst, maxMs: memberRetryMsMax });
     member.retryAtMs = this.#ports.clock.monotonicMs() + pauseMs;
   }
 

@@ -3,6 +3,7 @@
  * check shows which node would do better. So the key that has failed is probed on the stream of batches, and
  * then on spare streams.
  */
+import { backoffMs } from '@kv/arguments';
 import { ConsistencyLevel, Operation, type OperationResult } from '@kv/proto';
 
 import { contactTimeoutMs } from '../../limits/health.js';
@@ -40,7 +41,7 @@ export class QuorumMonitor {
   /** A spare has to serve this key too. Otherwise a split cluster would send the client to and fro. */
   #lastServed: Probe | undefined;
   #searchAtMs = -Infinity;
-  #pauseMs = pauseMsFirst;
+  #searchesInVain = 0;
   #isClosed = false;
   #endAsking = (): void => undefined;
 
@@ -58,13 +59,14 @@ export class QuorumMonitor {
   /** Called when an attempt is late or has failed, in a way that a missing quorum would explain. */
   suspect({ probeKey: key, isWrite }: Suspect, nowMs: number): void {
     if (!this.#stream.isOn || nowMs < this.#searchAtMs) return;
-    if (nowMs - this.#searchAtMs > pauseMsMax) this.#pauseMs = pauseMsFirst;
+    if (nowMs - this.#searchAtMs > pauseMsMax) this.#searchesInVain = 0;
     this.#searchAtMs = Infinity;
     const ping = this.#connection.pingStream!();
     void this.#search(ping, { key, isWrite }).then((wasInVain) => {
       ping.close();
-      this.#pauseMs = wasInVain ? Math.min(2 * this.#pauseMs, pauseMsMax) : pauseMsFirst;
-      this.#searchAtMs = this.#ports.clock.monotonicMs() + this.#pauseMs;
+      this.#searchesInVain = wasInVain ? this.#searchesInVain + 1 : 0;
+      const pauseMs = backoffMs(this.#searchesInVain, { firstMs: pauseMsFirst, maxMs: pauseMsMax });
+      this.#searchAtMs = this.#ports.clock.monotonicMs() + pauseMs;
     });
   }
 

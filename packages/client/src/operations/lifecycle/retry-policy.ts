@@ -12,7 +12,7 @@ import { heavyBytesMin } from '../../limits/slow-lines.js';
 import { attemptsMax, failedAt } from '../../nodes/health/failure.js';
 import type { Contact } from '../../nodes/health/member.js';
 import type { AttemptState } from './attempt-state.js';
-import { backoffMs } from './backoff.js';
+import { jitteredBackoffMs } from './backoff.js';
 import type { State } from './transitions.js';
 
 /** The facts about a failed attempt. They are taken before it ends, since that resets some of them. */
@@ -111,8 +111,8 @@ export function retryPauseMs({ failures, doubt, ports }: AttemptState, attempt: 
   if (attempt.isBusy && attempt.hasWaited) return retryAfterMs ?? overloadedRetryMs;
   // A node that is overloaded speaks for its cluster; one that cannot serve yet speaks for itself.
   if (code === 'overloaded')
-    return Math.max(retryAfterMs ?? 0, backoffMs(failures + 1, { maxMs: refusedPauseMsMax, random }));
-  const pauseMs = backoffMs(failures - 1, { maxMs: backoffMsMax, random });
+    return Math.max(retryAfterMs ?? 0, jitteredBackoffMs(failures + 1, { maxMs: refusedPauseMsMax, random }));
+  const pauseMs = jitteredBackoffMs(failures - 1, { maxMs: backoffMsMax, random });
   // A new client has the members' addresses before it has the ring.
   const hasAlternatives = router.hasAlternatives || endpoints.nodes.length > 1;
   return hasAlternatives ? pauseMs : Math.max(retryAfterMs ?? 0, pauseMs);

@@ -6,6 +6,7 @@
  * size. If a line to another zone lags too, both stop. If another line proves much faster, all attempts
  * follow, and the node is passed over like one that stalls.
  */
+import { sleep } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { lateAnswerMs } from '../../limits/load.js';
@@ -75,7 +76,7 @@ export class SlowLinks {
     // Answers that nobody awaits any more still hold up the line.
     while (nowMs - laggedAtMs < lateAnswerMs || trial.length > 0 || member.line.isHeldUp) {
       this.#judge(nowMs);
-      await new Promise<void>((resolve) => timers.after(trialIntervalMs, resolve));
+      await sleep(timers, trialIntervalMs);
       nowMs = clock.monotonicMs();
       const operations = operationsAt(schedule, contact);
       const [latest] = operations.flatMap((operation) => this.#lagOf(operation, nowMs) ?? []);

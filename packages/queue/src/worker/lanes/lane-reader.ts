@@ -1,7 +1,8 @@
 /** Reads the next jobs of a lane. Every read begins at the lane's first job, so it also finds the jobs whose leases have ended. */
+import { nextTurn, textOf } from '@kv/arguments';
+
 import { jobBytesMax } from '../../limits.js';
 import { before, endOf, inLane, stateOf, timeOf } from '../../stored/layout.js';
-import { textOf } from '../../stored/tables.js';
 import type { Candidate } from '../lease.js';
 import type { LaneContext } from './context.js';
 
@@ -196,7 +197,7 @@ export class LaneReader {
       return;
     }
     // A store in memory answers without a turn of the event loop, so a backlog would hold up the whole process.
-    await new Promise<void>((resolve) => ports.timers.nextTurn(resolve));
+    await nextTurn(ports.timers);
     let count = 0;
     for await (const key of laneJobs.keys({ gt: after, lt: endOf(this.#lane) })) {
       const entry = await laneJobs.getEntry(textOf(key), options.read);
