@@ -1,9 +1,11 @@
+import type { DelayTimers } from '@kv/arguments';
+
 import { loadGraceFactor, loadGraceMsMax } from '../limits.js';
-import type { Clock, Timers } from '../ports.js';
+import type { Clock } from '../ports.js';
 
 interface SoftTimeoutsPorts {
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly timers: DelayTimers;
   readonly load?: { readonly delayMs: number } | undefined;
 }
 
@@ -21,7 +23,7 @@ export interface Waiting {
 export class SoftTimeouts {
   readonly #afterMs: number;
   readonly #clock: Clock;
-  readonly #timers: Timers;
+  readonly #timers: DelayTimers;
   readonly #load: SoftTimeoutsPorts['load'];
   #waiting: Waiting[] = [];
   #dueAtMs: number[] = [];

@@ -1,8 +1,8 @@
+import type { DelayTimers } from '@kv/arguments';
 import { type HybridLogicalClock, physicalMs, timestampOf } from '@kv/hlc';
 import type { StorageEngine } from '@kv/storage';
 
 import { expiredValuesIntervalMs, expiredValuesKeptMs } from '../limits.js';
-import type { Timers } from '../ports.js';
 
 /** Drops the values of expired records (rule *Expiry*). The small remainder still identifies the record. */
 export interface ExpiredValues {
@@ -15,7 +15,7 @@ export interface ExpiredValuesPorts {
   readonly hlc: HybridLogicalClock;
   /** Judges this member's clock, because a fast clock would drop values that are still alive. */
   readonly clockFence: { verdict(): 'ok' | 'jumped' | 'disagrees'; agreedMs(): number };
-  readonly timers: Timers;
+  readonly timers: DelayTimers;
   /** Returns whether peers have compared their clocks with this member's. */
   mayDrop(): boolean;
   readonly logger: { warn(fields: object, message: string): void };

@@ -1,3 +1,5 @@
+import { sleep } from '@kv/arguments';
+
 import { rebuildGatherMs, rebuildLogIntervalMs, rebuildsMax } from '../limits.js';
 import { type Background, holdersOf, isForeign, otherHolders } from '../repair/background.js';
 import type { DigestBatcher } from '../repair/digest-batcher.js';
@@ -170,7 +172,7 @@ export class Rebuilder {
       this.#count(done.length);
       this.wake();
       if (this.#running.size > rebuildsMax / 4)
-        await new Promise<void>((resolve) => timers.after(rebuildGatherMs, resolve));
+        await sleep(timers, rebuildGatherMs);
     }
     this.#clearing = false;
   }

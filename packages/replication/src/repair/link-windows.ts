@@ -9,6 +9,7 @@
  *
  * The window also allows for jitter. As in TCP, that is a multiple of the answers' deviation from their smoothed time.
  */
+import type { DelayTimers } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import {
@@ -22,11 +23,11 @@ import {
   longLinkBytesPerSecond,
   pieceOverheadBytes,
 } from '../limits.js';
-import type { Clock, Timers } from '../ports.js';
+import type { Clock } from '../ports.js';
 
 export interface LinkWindowsPorts {
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly timers: DelayTimers;
   /** Returns the round trip of probes to a far member. It is 0 for a near one. */
   readonly farRoundTripMs: (member: number) => number;
 }

@@ -4,6 +4,8 @@
  * On a local network a few pieces keep both ends busy. On a long link they only wait, so further pieces may begin, up to the bytes that
  * `longLinkBytesPerSecond` carries in one round trip. They begin at that rate.
  */
+import { type DelayTimers, sleep } from '@kv/arguments';
+
 import {
   forecastKeptMs,
   longLinkBytesPerSecond,
@@ -11,7 +13,7 @@ import {
   pieceOverheadBytes,
   scanPageBytesMax,
 } from '../limits.js';
-import type { Clock, Health, Timers } from '../ports.js';
+import type { Clock, Health } from '../ports.js';
 
 /** The bytes of a piece of work, or its kind if only the reply tells them. */
 export type PieceSize = number | 'page' | 'promises' | 'comparison' | 'records';
@@ -41,12 +43,12 @@ export function longLinkMs(health: Pick<Health, 'longestRoundTripMs' | 'likelyLo
 
 export class Lookahead {
   readonly #roundTripMs: () => number;
-  readonly #ports: { readonly clock: Clock; readonly timers: Timers };
+  readonly #ports: { readonly clock: Clock; readonly timers: DelayTimers };
   readonly #repliesByKind = new Map<PieceSize, Replies>();
   #reservedBytes = 0;
   #freeAtMs = -Infinity;
 
-  constructor(roundTripMs: () => number, ports: { readonly clock: Clock; readonly timers: Timers }) {
+  constructor(roundTripMs: () => number, ports: { readonly clock: Clock; readonly timers: DelayTimers }) {
     this.#roundTripMs = roundTripMs;
     this.#ports = ports;
   }
@@ -69,7 +71,7 @@ export class Lookahead {
     const nowMs = clock.monotonicMs();
     const delayMs = this.#freeAtMs - nowMs;
     this.#freeAtMs = Math.max(nowMs, this.#freeAtMs) + (bytes * 1_000) / longLinkBytesPerSecond;
-    if (delayMs > 0) await new Promise<void>((resolve) => timers.after(delayMs, resolve));
+    if (delayMs > 0) await sleep(timers, delayMs);
   }
 
   release({ bytes }: Reservation): void {

@@ -1,11 +1,12 @@
+import { type DelayTimers, sleep } from '@kv/arguments';
 import { memberOf, type Version } from '@kv/hlc';
 
 import { ballotLeaseMs } from '../limits.js';
-import type { Clock, Timers } from '../ports.js';
+import type { Clock } from '../ports.js';
 
 export interface LeaseDrainPorts {
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly timers: DelayTimers;
 }
 
 /**
@@ -40,7 +41,7 @@ export class LeaseDrain {
     this.#isDraining = true;
     const waitMs = Math.min(atMostMs, this.#leasedUntilMs - this.#ports.clock.monotonicMs());
     if (waitMs <= 0) return 0;
-    await new Promise<void>((resolve) => this.#ports.timers.after(waitMs, resolve));
+    await sleep(this.#ports.timers, waitMs);
     return waitMs;
   }
 }

@@ -2,10 +2,11 @@
  * The holds that are in force at this member, whoever has begun them (rule *Holds*). A client's write of a held key waits before it begins.
  * All that has begun goes on, so a hold waits for nothing and cannot deadlock. Keys are known by their hashes.
  */
+import type { DelayTimers } from '@kv/arguments';
 import { nameOf } from '@kv/watch';
 import { hashKey } from '@kv/storage';
 
-import type { Clock, HoldNotice, Timers } from '../../ports.js';
+import type { Clock, HoldNotice } from '../../ports.js';
 import { holdsMax } from './limits.js';
 
 export interface ArrivingWrite {
@@ -16,7 +17,7 @@ export interface ArrivingWrite {
 
 export interface HeldKeysPorts {
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly timers: DelayTimers;
   /** Is called when the first hold begins, and when the last one has ended. */
   readonly onChange: (isHolding: boolean) => void;
   readonly onEnd: (name: string) => void;

@@ -6,12 +6,14 @@
  * until nothing is owed, because other members could then always come first. The more members hold keys, the more is owed and the longer
  * each waits, so the account stays bounded.
  */
-import type { Clock, Timers } from '../../ports.js';
+import type { DelayTimers } from '@kv/arguments';
+
+import type { Clock } from '../../ports.js';
 import { countedHoldMsMax, ownHoldsMax, restCreditMs, restPerHeldMs } from './limits.js';
 
 export interface HoldTurnsPorts {
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly timers: DelayTimers;
 }
 
 export class HoldTurns {

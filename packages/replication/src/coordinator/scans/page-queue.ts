@@ -2,10 +2,10 @@
  * Bounds the pages of scans and ranges that a node fetches at once. A request of a few bytes can make several owners copy a megabyte
  * each, so the node's load shedder, which counts the bytes of requests, does not see this cost. Clients that wait are served in rotation.
  */
+import type { DelayTimers } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { clientPagesMax, pagesMax } from '../../limits.js';
-import type { Timers } from '../../ports.js';
 
 interface Client {
   pages: number;
@@ -16,12 +16,12 @@ interface Client {
 export class PageQueue {
   /** The size of the values in the last page, which the next one is expected to have too. */
   lastBytes = 0;
-  readonly #timers: Timers;
+  readonly #timers: DelayTimers;
   /** The clients that have pages in flight or waiting, in the order of their turns. */
   readonly #clients = new Map<object, Client>();
   #pages = 0;
 
-  constructor({ timers }: { readonly timers: Timers }) {
+  constructor({ timers }: { readonly timers: DelayTimers }) {
     this.#timers = timers;
   }
 

@@ -1,13 +1,15 @@
+import type { DelayTimers } from '@kv/arguments';
+
 import { batchBytesMax, batchOperationsMax } from '../../limits.js';
 import type { AnswersReceiver, WriteAnswers } from '../../messages/answers.js';
 import type { ReplicaChannel } from '../../messages/channel.js';
 import type { ReadyOptions } from '../../options.js';
-import type { Clock, Timers } from '../../ports.js';
+import type { Clock } from '../../ports.js';
 import type { OwnerOrder } from '../batching/owner-order.js';
 
 interface Surroundings {
   readonly clock: Clock;
-  readonly timers: Timers;
+  readonly timers: DelayTimers;
   readonly options: ReadyOptions;
   readonly ownerOrder: OwnerOrder;
   readonly replica: (member: number) => ReplicaChannel | undefined;
