@@ -16,7 +16,7 @@ import type { AttemptEnd } from '../lifecycle/attempt-state.js';
 import { extend, hurry } from '../lifecycle/attempt-timing.js';
 import { Operation } from '../lifecycle/base-operation.js';
 import type { Bounds } from '../lifecycle/operation-traits.js';
-import { reads } from '../ordering/ordered.js';
+import { reads, type TurnKind } from '../ordering/ordered.js';
 import { answered } from './entry.js';
 import { GetMessage, ReplicaReadMessage } from './messages.js';
 
@@ -64,7 +64,7 @@ export class Read<T> extends Operation<T, GetResponse> implements Divided {
     return this.get!.consistency;
   }
 
-  override get kindInKeyQueue(): string | undefined {
+  override get kindInKeyQueue(): TurnKind | undefined {
     return this.bounds.passesWrites === true ? undefined : reads;
   }
 

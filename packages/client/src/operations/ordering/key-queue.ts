@@ -4,7 +4,7 @@ import type { ConsistencyLevel } from '@kv/proto';
 
 import { keyQueueTimeShareMax, runsInKeyQueueMax, shortKeyQueueMax, waveMax } from '../../limits/load.js';
 import type { KeyEntry } from './key-table.js';
-import { type Ordered, reads } from './ordered.js';
+import { type Ordered, reads, type TurnKind } from './ordered.js';
 
 export type Operation = Ordered<Turn>;
 
@@ -16,7 +16,7 @@ export class Turn {
 
   constructor(
     readonly operation: Operation,
-    readonly kind: string,
+    readonly kind: TurnKind,
     readonly queue: KeyQueue,
     /** The same operation's turn on another key. */
     readonly next: Turn | undefined,
@@ -62,7 +62,7 @@ export class KeyQueue implements KeyEntry {
     /** The level of the current wave. */
     public level: ConsistencyLevel,
     /** The kind of the current wave's first write. */
-    public kind: string,
+    public kind: TurnKind,
   ) {}
 
   /** Whether the queue has a hold, but no calls. */
