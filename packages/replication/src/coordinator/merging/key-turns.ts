@@ -4,7 +4,7 @@
  */
 import type { KeyName } from '@kv/watch';
 
-/** The keys that the commits in the line wait for. */
+/** The keys that the commits in the queue wait for. */
 export interface AwaitedKeys {
   /** Their queues pause after one batch, so that a commit gets all its keys at once. */
   readonly wanted: ReadonlySet<KeyName>;

@@ -17,7 +17,7 @@ export class QueuedUpdate extends Operation<never, never, UpdateResult> {
    * The error that keeps the update from running again. It still gets its result if one of its tries turns out to have taken effect.
    */
   obstacle: KvError | undefined = undefined;
-  /** The line in which it waits, and which it leaves when it fails. */
+  /** The queue in which it waits, and which it leaves when it fails. */
   readonly #queue: Set<QueuedUpdate> | undefined;
 
   constructor(
