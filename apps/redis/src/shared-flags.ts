@@ -3,7 +3,9 @@ import { readFileSync } from 'node:fs';
 
 import { decoderFor, savedText } from '@kv/arguments';
 import { KvError, type SecurityOptions, withoutSecrets } from '@kv/client';
-import { type Command, Option } from 'commander';
+import type { Command } from 'commander';
+
+import { VariableOption } from './variables.js';
 
 export type ClusterFlags = Partial<
   Record<'tlsCa' | 'tlsCert' | 'tlsKey' | 'tlsServerName' | 'tokenFile', string>
@@ -16,30 +18,24 @@ const localEndpoints = '127.0.0.1:50051,127.0.0.1:50052,127.0.0.1:50053';
  * token itself, because every user of a machine can list command lines.
  */
 export function withClusterFlags(command: Command, tokenUse: string): Command {
-  const option = (flags: string, text: string, variable: string): Option =>
-    new Option(flags, text).env(variable);
   return command
     .optionsGroup('For the cluster:')
     .addOption(
-      option(
+      new VariableOption(
         '--endpoints <list>',
-        'host:port of some nodes, with commas, or a kv:// or kvs:// URL',
-        'KV_ENDPOINTS',
-      ).default(localEndpoints, 'those of kv-cluster'),
+        'host:port of some nodes, with commas, or a kv:// or kvs:// URL').default(localEndpoints, 'those of kv-cluster'),
     )
     .option('--tls', 'use TLS; each --tls-* option implies it')
-    .addOption(option('--tls-ca <file>', 'the CA certificates to trust for the nodes', 'KV_TLS_CA'))
-    .addOption(option('--tls-cert <file>', 'the client certificate to show to the nodes', 'KV_TLS_CERT'))
-    .addOption(option('--tls-key <file>', 'its private key', 'KV_TLS_KEY'))
+    .addOption(new VariableOption('--tls-ca <file>', 'the CA certificates to trust for the nodes'))
+    .addOption(new VariableOption('--tls-cert <file>', 'the client certificate to show to the nodes'))
+    .addOption(new VariableOption('--tls-key <file>', 'its private key'))
     .addOption(
-      option('--tls-server-name <name>', "the name in the nodes' certificates", 'KV_TLS_SERVER_NAME'),
+      new VariableOption('--tls-server-name <name>', "the name in the nodes' certificates"),
     )
     .addOption(
-      option(
+      new VariableOption(
         '--token-file <file>',
-        `the token ${tokenUse}; KV_TOKEN takes the token itself`,
-        'KV_TOKEN_FILE',
-      ),
+        `the token ${tokenUse}; KV_TOKEN takes the token itself`),
     )
     .configureOutput({
       // The value of an unknown option, as in `--password=…`, may be a secret.
@@ -53,7 +49,7 @@ export function clusterOptionsOf(
   flags: ClusterFlags,
   env: NodeJS.ProcessEnv,
 ): SecurityOptions & { readonly endpoints: string } {
-  // An empty variable counts as one that is not set.
+  // An empty flag or variable counts as one that is not given.
   const given = (text: string | undefined): string | undefined => text || undefined;
   const tls = {
     caFile: given(flags.tlsCa),

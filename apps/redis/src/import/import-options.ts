@@ -9,6 +9,7 @@ import type { RedisOptions } from 'ioredis';
 
 import { checkKeyPrefix } from '../options.js';
 import { type ClusterFlags, clusterOptionsOf, readPem, withClusterFlags } from '../shared-flags.js';
+import { readVariables } from '../variables.js';
 
 export type ImportOptions = ReturnType<typeof importOptionsOf>;
 
@@ -62,6 +63,7 @@ export function importOptionsOf(words: readonly string[], env: NodeJS.ProcessEnv
   const command = withClusterFlags(programOf(), 'of a user who may read and write the keys');
   refuseSecondSelectors(command);
   command.parse(words, { from: 'user' });
+  readVariables(command, env);
   const flags = command.opts<Flags>();
   const { match, keyPrefix, deadlineMs, dryRun } = flags;
   checkKeyPrefix(keyPrefix);
