@@ -100,7 +100,7 @@ export const longTests = [
   'apps/redis/test/users.test.ts',
   'apps/redis/test/waves.test.ts',
   'apps/workspace-checks/test/error-keys.test.ts',
-  'apps/workspace-checks/test/lock-lines.test.ts',
+  'apps/workspace-checks/test/lock-queues.test.ts',
   'apps/workspace-checks/test/namespace-isolation.test.ts',
   'apps/workspace-checks/test/partial-import.test.ts',
   'apps/workspace-checks/test/queue-on-virtual-time.test.ts',
