@@ -43,7 +43,7 @@ async function operationsPerTurn(count: number): Promise<number> {
 }
 
 /** Lets the clients ask for the lock one after another. A client that is closed leaves its place behind, like one that has died. */
-async function lineUp({ sleep, nowMs }: World, clients: readonly KvClient[], options: LockOptions = {}) {
+async function queueUp({ sleep, nowMs }: World, clients: readonly KvClient[], options: LockOptions = {}) {
   const served: { index: number; atMs: number }[] = [];
   const calls = [];
   for (const [index, client] of clients.entries()) {
@@ -62,7 +62,7 @@ describe('clients that wait for a lock', () => {
     await simulated(async (world) => {
       const [holder, ...waiters] = await clientsOf(world, 13);
       const lock = await holder!.lock('job');
-      const { served, ended } = await lineUp(world, waiters);
+      const { served, ended } = await queueUp(world, waiters);
       await lock.release();
       await ended;
       await world.sleep(100);
@@ -90,7 +90,7 @@ describe('clients that wait for a lock', () => {
     await simulated(async (world) => {
       const [holder, ...waiters] = await clientsOf(world, 1 + dead + 2);
       const lock = await holder!.lock('job');
-      const { served, ended } = await lineUp(world, waiters);
+      const { served, ended } = await queueUp(world, waiters);
       await Promise.all(waiters.slice(0, dead).map((client) => client.close()));
       const releasedMs = world.nowMs();
       await lock.release();
@@ -105,7 +105,7 @@ describe('clients that wait for a lock', () => {
       const clients = await clientsOf(world, 14);
       const [holder, ...waiters] = clients;
       await holder!.lock('job', { ttlMs: 2_000 });
-      const { served, ended } = await lineUp(world, waiters);
+      const { served, ended } = await queueUp(world, waiters);
       await Promise.all(clients.slice(0, -1).map((client) => client.close()));
       const diedMs = world.nowMs();
       await ended;
@@ -117,9 +117,9 @@ describe('clients that wait for a lock', () => {
     await simulated(async (world) => {
       const [holder, first, ...later] = await clientsOf(world, 6);
       await holder!.lock('job');
-      await lineUp(world, [first!]);
+      await queueUp(world, [first!]);
       const told = await holder!.getEntry('job');
-      await lineUp(world, later);
+      await queueUp(world, later);
       expect(await holder!.getEntry('job')).toEqual(told);
     });
   });
@@ -146,13 +146,13 @@ describe('clients that wait for a lock', () => {
     });
   });
 
-  it('take a new place if the line has moved on without them and they keep losing', async () => {
+  it('take a new place if the queue has moved on without them and they keep losing', async () => {
     await simulated(async (world) => {
       const [holder, waiter] = await clientsOf(world, 2);
       await holder!.lock('job');
-      await lineUp(world, [waiter!]);
+      await queueUp(world, [waiter!]);
       const [, oldPlace] = await keysOf(holder!);
-      // These are the entries of holders that have come from the line without seeing the waiter.
+      // These are the entries of holders that have come from the queue without seeing the waiter.
       for (const id of [1, 2, 3]) {
         await holder!.put('job', `"lock:11ae11ae${String(id).repeat(24)}"`, { ttlMs: 10_000 });
         await world.sleep(3_000);
@@ -162,7 +162,7 @@ describe('clients that wait for a lock', () => {
     });
   });
 
-  it('leave the line when they give up', async () => {
+  it('leave the queue when they give up', async () => {
     await simulated(async (world) => {
       const [holder, waiter] = await clientsOf(world, 2);
       await holder!.lock('job');
@@ -188,7 +188,7 @@ describe('clients that wait for a lock', () => {
       const [holder, waiter] = await clientsOf(world, 2);
       const askedMs = world.nowMs();
       const lock = await holder!.lock('job', { minHoldMs: 1_500 });
-      const { served, ended } = await lineUp(world, [waiter!]);
+      const { served, ended } = await queueUp(world, [waiter!]);
       await lock.release();
       await ended;
       expect(Math.floor((served[0]!.atMs - askedMs) / 500)).toBe(3);
@@ -212,12 +212,12 @@ describe('a lock with several permits', () => {
     });
   });
 
-  it('keeps serving its line while a dead waiter stands at the head', async () => {
+  it('keeps serving its queue while a dead waiter stands at the head', async () => {
     await simulated(async (world) => {
       const [doomed, ...clients] = await clientsOf(world, 13);
       const looping = takeTurns(world, clients, { holdMs: 60, runMs: 1_200, permits: 3 });
       await world.sleep(200);
-      await lineUp(world, [doomed!], { permits: 3 });
+      await queueUp(world, [doomed!], { permits: 3 });
       await doomed!.close();
       expect((await looping).waitMsMax).toBeLessThan(550);
     });
