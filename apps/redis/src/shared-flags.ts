@@ -23,19 +23,16 @@ export function withClusterFlags(command: Command, tokenUse: string): Command {
     .addOption(
       new VariableOption(
         '--endpoints <list>',
-        'host:port of some nodes, with commas, or a kv:// or kvs:// URL').default(localEndpoints, 'those of kv-cluster'),
+        'host:port of some nodes, with commas, or a kv:// or kvs:// URL',
+      ).default(localEndpoints, 'those of kv-cluster'),
     )
     .option('--tls', 'use TLS; each --tls-* option implies it')
     .addOption(new VariableOption('--tls-ca <file>', 'the CA certificates to trust for the nodes'))
     .addOption(new VariableOption('--tls-cert <file>', 'the client certificate to show to the nodes'))
     .addOption(new VariableOption('--tls-key <file>', 'its private key'))
+    .addOption(new VariableOption('--tls-server-name <name>', "the name in the nodes' certificates"))
     .addOption(
-      new VariableOption('--tls-server-name <name>', "the name in the nodes' certificates"),
-    )
-    .addOption(
-      new VariableOption(
-        '--token-file <file>',
-        `the token ${tokenUse}; KV_TOKEN takes the token itself`),
+      new VariableOption('--token-file <file>', `the token ${tokenUse}; KV_TOKEN takes the token itself`),
     )
     .configureOutput({
       // The value of an unknown option, as in `--password=…`, may be a secret.

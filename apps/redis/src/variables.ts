@@ -41,7 +41,8 @@ function optionsWithVariables(command: Command): VariableOption[] {
 function valueOf(option: VariableOption, text: string): unknown {
   if (option.isBoolean()) {
     const isOn = parseBoolean(text);
-    if (isOn === undefined) throw new KvError('invalid-argument', `${option.variable}: expected true or false`);
+    if (isOn === undefined)
+      throw new KvError('invalid-argument', `${option.variable}: expected true or false`);
     return isOn;
   }
   if (option.parseArg === undefined) return text;

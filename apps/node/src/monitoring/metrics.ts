@@ -34,8 +34,7 @@ export async function formatMetrics(
   calls: readonly CallTotals[],
   timers: Timers,
 ): Promise<string> {
-  const step = <T>(work: () => T | Promise<T>): Promise<T> =>
-    nextTurn(timers).then(work);
+  const step = <T>(work: () => T | Promise<T>): Promise<T> => nextTurn(timers).then(work);
   const figures = await step(readFigures);
   const durations = await step(() => durationsOf(calls));
   const texts = [

@@ -1,6 +1,5 @@
 import type { DelayTimers } from '@kv/arguments';
 
-
 export type Deferred = PromiseWithResolvers<void>;
 
 /** Returns a promise that is settled from outside. It may be rejected although nobody waits for it. */

@@ -19,7 +19,11 @@ export function isTryAgain(error: unknown): boolean {
 }
 
 /** Repeats the work for as long as it fails with `TRYAGAIN` and the command may wait. The work must be safe to repeat. */
-export async function retrying<T>(timers: DelayTimers, turn: Turn, work: (turn: Turn) => Promise<T>): Promise<T> {
+export async function retrying<T>(
+  timers: DelayTimers,
+  turn: Turn,
+  work: (turn: Turn) => Promise<T>,
+): Promise<T> {
   for (;;) {
     try {
       return await work(turn);

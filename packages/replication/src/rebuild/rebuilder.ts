@@ -171,8 +171,7 @@ export class Rebuilder {
       this.#rebuilt = this.#rebuilt.filter((partition) => !done.includes(partition));
       this.#count(done.length);
       this.wake();
-      if (this.#running.size > rebuildsMax / 4)
-        await sleep(timers, rebuildGatherMs);
+      if (this.#running.size > rebuildsMax / 4) await sleep(timers, rebuildGatherMs);
     }
     this.#clearing = false;
   }

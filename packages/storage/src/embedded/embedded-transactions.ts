@@ -1,6 +1,24 @@
 import { Buffer } from 'node:buffer';
 
-import { addToCounter, checkedSignal, checkNames, type Commit as AnyCommit, type CommitResult as AnyCommitResult, type EncodedCommit, type EncodedWrite, type HelperTransaction, mapPlaces, namesOf, nextTurn, parseCounter, type Replaced, type Transaction as AnyTransaction, type TransactionOptions, Transactions, Waits } from '@kv/arguments';
+import {
+  addToCounter,
+  checkedSignal,
+  checkNames,
+  type Commit as AnyCommit,
+  type CommitResult as AnyCommitResult,
+  type EncodedCommit,
+  type EncodedWrite,
+  type HelperTransaction,
+  mapPlaces,
+  namesOf,
+  nextTurn,
+  parseCounter,
+  type Replaced,
+  type Transaction as AnyTransaction,
+  type TransactionOptions,
+  Transactions,
+  Waits,
+} from '@kv/arguments';
 import type { Version } from '@kv/hlc';
 
 import type { LocalEngine } from '../engine/local-engine.js';

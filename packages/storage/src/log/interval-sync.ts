@@ -1,6 +1,5 @@
 import type { DelayTimers } from '@kv/arguments';
 
-
 /** Schedules the sync of durability `interval`, one interval after the first unsynced write. */
 export class IntervalSync {
   readonly #timers: DelayTimers;

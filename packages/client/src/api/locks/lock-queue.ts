@@ -7,7 +7,13 @@
  */
 import { plusMs, type Timestamp, type Version, zeroTimestamp } from '@kv/hlc';
 
-import { lockQueueLookBackMs, lockQueueReadMax, lockQueueStartMarginMs, lockQueueStartsMax, placeTtlMs } from '../../limits.js';
+import {
+  lockQueueLookBackMs,
+  lockQueueReadMax,
+  lockQueueStartMarginMs,
+  lockQueueStartsMax,
+  placeTtlMs,
+} from '../../limits.js';
 import { isLockEntry } from '../../operations/kinds/lock-entry.js';
 import type { Bounds } from '../../operations/lifecycle/operation-traits.js';
 import type { RangeOptions } from '../../options.js';
@@ -59,7 +65,8 @@ export class LockQueue {
     if (places === undefined) {
       const start = plusMs(firstArrivedAt, -lockQueueLookBackMs);
       if (start > this.#start) this.#start = start;
-    } else if (places.length < lockQueueReadMax) this.#start = plusMs(firstArrivedAt, -lockQueueStartMarginMs);
+    } else if (places.length < lockQueueReadMax)
+      this.#start = plusMs(firstArrivedAt, -lockQueueStartMarginMs);
     return places;
   }
 

@@ -353,7 +353,9 @@ export class Waiter {
   }
 
   #backoffMs(): number {
-    return jitteredBackoffMs(this.#polls, { maxMs: lockPollMsMax, random: this.#ports.random }) + 3 * this.#tripMs;
+    return (
+      jitteredBackoffMs(this.#polls, { maxMs: lockPollMsMax, random: this.#ports.random }) + 3 * this.#tripMs
+    );
   }
 
   get #isAtFront(): boolean {

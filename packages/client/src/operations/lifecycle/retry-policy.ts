@@ -122,7 +122,8 @@ export function retryPauseMs({ failures, doubt, ports }: AttemptState, attempt: 
 export function finalError(operation: AttemptState, lastState: State, nowMs: number): KvError {
   const { name, bounds, failures, outcome, ports } = operation;
   const { failure, remark, reason } = ports.overload.explain(operation, lastState === 'shed', nowMs);
-  const wait = lastState === 'in-key-queue' ? "; the call waited for this client's other writes of the key" : '';
+  const wait =
+    lastState === 'in-key-queue' ? "; the call waited for this client's other writes of the key" : '';
   const last = failure ?? new KvError('timeout', `${name} took longer than ${bounds.timeoutMs} ms`);
   const doubt = operation.doubt === undefined ? '' : `; the outcome is unknown: ${operation.doubt}`;
   const ofLine = remarkOnLine(operation, last);
