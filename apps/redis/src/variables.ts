@@ -47,7 +47,7 @@ function valueOf(option: VariableOption, text: string): unknown {
   }
   if (option.parseArg === undefined) return text;
   try {
-    return option.parseArg(text.trim(), undefined);
+    return option.parseArg<unknown>(text.trim(), undefined);
   } catch (error) {
     if (!(error instanceof InvalidArgumentError)) throw error;
     throw new KvError('invalid-argument', `${option.variable}: ${error.message}`);
