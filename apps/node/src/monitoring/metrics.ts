@@ -1,4 +1,5 @@
 /** The text of `/metrics`. The parts of a node count by themselves, and prom-client is given their totals when somebody scrapes. */
+import { nextTurn } from '@kv/arguments';
 import { type Metric, Registry } from 'prom-client';
 
 import type { Timers } from '../ports.js';
@@ -33,8 +34,7 @@ export async function formatMetrics(
   calls: readonly CallTotals[],
   timers: Timers,
 ): Promise<string> {
-  const step = <T>(work: () => T | Promise<T>): Promise<T> =>
-    new Promise<void>((resolve) => timers.nextTurn(resolve)).then(work);
+  const step = <T>(work: () => T | Promise<T>): Promise<T> => nextTurn(timers).then(work);
   const figures = await step(readFigures);
   const durations = await step(() => durationsOf(calls));
   const texts = [

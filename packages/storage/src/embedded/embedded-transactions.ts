@@ -11,6 +11,7 @@ import {
   type HelperTransaction,
   mapPlaces,
   namesOf,
+  nextTurn,
   parseCounter,
   type Replaced,
   type Transaction as AnyTransaction,
@@ -90,7 +91,7 @@ export class EmbeddedTransactions<K extends AnyEncoding, V extends AnyEncoding> 
       commit: async (commit) => {
         const result = await apply(commit, { ...parts, clock, keys });
         // A store in memory waits for no I/O, so a loop of retries would keep all timers from firing.
-        if (!result.applied) await new Promise<void>((resolve) => timers.nextTurn(resolve));
+        if (!result.applied) await nextTurn(timers);
         return result;
       },
     });
