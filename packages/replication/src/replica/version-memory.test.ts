@@ -142,6 +142,19 @@ describe('an owner that is asked to recall a version', () => {
     expect(await recall(20)).toBe('unsure');
   });
 
+  it('finds a stamp and a promise that each lie among thousands of older ones', async () => {
+    const { memory, store, promise, recall } = await setUp();
+    const noteOlder = () => {
+      for (let count = 0; count < 3_000; count += 1) memory.notePromise(0, version(10));
+    };
+    for (const note of [() => store(20), () => promise(25), () => promise(40), () => store(50)]) {
+      noteOlder();
+      note();
+    }
+    expect(await recall(20)).toBe('seen');
+    expect(await recall(22)).toEqual({ firstPromise: at(25) });
+  });
+
   it('remembers a fixed number of stamps, and is unsure about one that it has dropped', async () => {
     const { memory, store, recall } = await setUp();
     store(20);

@@ -26,6 +26,8 @@ export class VersionMemory {
   #timestamps = new Float64Array(firstLength);
   /** The hash of each entry's key. For a record it is combined with the node of its stamp. */
   #tags = new Int32Array(firstLength);
+  /** No timestamp in a block of the ring has ever been above its entry here. */
+  readonly #highestOfBlocks: number[] = [];
   #next = 0;
   #horizon = 0;
   #deniedUpTo = 0;
@@ -117,6 +119,8 @@ export class VersionMemory {
     if (dropped > this.#horizon) this.#horizon = dropped;
     this.#timestamps[this.#next] = timestamp;
     this.#tags[this.#next] = tag;
+    const block = Math.floor(this.#next / blockLength);
+    this.#highestOfBlocks[block] = Math.max(this.#highestOfBlocks[block] ?? 0, Math.abs(timestamp));
     this.#next += 1;
   }
 
@@ -141,20 +145,29 @@ export class VersionMemory {
     // This saves the search. A purge may have dropped a promise below its floor, but the ring still has that.
     if (latest < timestamp && purging.floor <= timestamp) return Infinity;
     let first = latest < timestamp ? Infinity : latest;
-    const tags = this.#tags;
-    for (let at = tags.indexOf(keyHash | 0); at >= 0; at = tags.indexOf(keyHash | 0, at + 1)) {
-      const ballot = -this.#timestamps[at]!;
-      if (ballot >= timestamp && ballot < first) first = ballot;
-    }
+    for (const noted of this.#timestampsWith(keyHash | 0, timestamp))
+      if (-noted >= timestamp) first = Math.min(first, -noted);
     return first;
   }
 
   #has({ timestamp, node }: Version, keyHash: number): boolean {
-    const timestamps = this.#timestamps;
-    for (let at = timestamps.indexOf(timestamp); at >= 0; at = timestamps.indexOf(timestamp, at + 1))
-      if (this.#tags[at] === (node ^ keyHash)) return true;
-    return false;
+    return this.#timestampsWith(node ^ keyHash, timestamp).includes(timestamp);
+  }
+
+  /**
+   * Returns the ring's timestamps with this tag, from the blocks that reach `from`. A search of the whole ring takes half a
+   * millisecond, and a node that dies leaves hundreds of writes to recover at once.
+   */
+  #timestampsWith(tag: number, from: number): number[] {
+    const found: number[] = [];
+    for (const [block, highest] of this.#highestOfBlocks.entries()) {
+      if (highest < from) continue;
+      for (let at = block * blockLength; at < (block + 1) * blockLength; at += 1)
+        if (this.#tags[at] === tag) found.push(this.#timestamps[at]!);
+    }
+    return found;
   }
 }
 
 const firstLength = 1_024;
+const blockLength = 1_024;
