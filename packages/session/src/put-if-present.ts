@@ -17,21 +17,26 @@ const touchesMax = 1_000;
 /** The result may also be a refusal without `ifDigest`, if another save has taken effect during this one. */
 export async function putIfPresent(store: PrefixedStore, put: Put): Promise<PutIfResult> {
   const { id, value, lifetime, ifDigest } = put;
+  let result: PutIfResult;
   try {
-    return await store.putIf(id, value, { ...lifetime, ifPresent: true, ...(ifDigest && { ifDigest }) });
+    result = await store.putIf(id, value, { ...lifetime, ifPresent: true, ...(ifDigest && { ifDigest }) });
   } catch (error) {
     // A node of 0.16 gives no reason. If an argument is really wrong, the older call fails in the same way.
     if (!hasCode(error, 'invalid-argument')) throw error;
-    return putOnVersion(store, put);
+    return putOnVersion(store, put, impossibleVersion);
   }
+  if (result.applied || result.current === undefined || result.current.digest !== ifDigest) return result;
+  // The text is unchanged. So the store has an encoding such as `json`, and its bytes have another digest than the text.
+  return putOnVersion(store, put, result.current.version);
 }
 
 async function putOnVersion(
   store: PrefixedStore,
   { id, value, lifetime, ifDigest }: Put,
+  firstVersion: VersionFields,
 ): Promise<PutIfResult> {
   let digest = ifDigest;
-  let ifVersion = impossibleVersion;
+  let ifVersion = firstVersion;
   for (let touches = 0; touches <= touchesMax; touches += 1) {
     const result = await store.putIf(id, value, { ...lifetime, ifVersion });
     if (result.applied || result.current === undefined) return result;

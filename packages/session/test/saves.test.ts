@@ -142,6 +142,17 @@ describe("a save of Fastify's, which needs a generation", () => {
     expect(await other.get('id')).toEqual(ofGeneration('next'));
   });
 
+  it('is stored by a client that encodes its values as JSON', async () => {
+    const store = new KvFastifySessionStore(cluster.client({ valueEncoding: 'json' }).namespace('json'));
+    const [get, save] = [promisify(store.get.bind(store)), promisify(store.compareAndSet.bind(store))];
+    await promisify(store.set.bind(store))('id', data(0));
+    await save('id', 'id', data(1));
+    expect(await get('id')).toEqual(data(1));
+    await save('id', 'id', ofGeneration('next'));
+    await expect(save('id', 'id', data(2))).rejects.toMatchObject({ code: 'ENOENT' });
+    expect(await get('id')).toEqual(ofGeneration('next'));
+  });
+
   it('regenerates once if the answer is lost', async () => {
     const { other, put, send, save } = await loadedByFastify();
     put.mockImplementationOnce(async (...given) => {
