@@ -52,7 +52,7 @@ export async function statusOfJob(
     state,
     attempt,
     progress: parsed(progress?.value),
-    error: state === 'dead' ? lostError : undefined,
+    error: state === 'dead' ? (job.error ?? lostError) : undefined,
   };
 }
 

@@ -1,6 +1,9 @@
 import { once } from 'node:events';
 
 import { expect, it } from '@jest/globals';
+import { KvError } from '@kv/errors';
+import { open } from '@kv/storage';
+import { ticking } from '@kv/testing';
 import { z } from 'zod';
 
 import { type Job, Queue, RateLimitError } from '../src/index.js';
@@ -176,6 +179,62 @@ it('stores the writes of onDead with the death, or leaves them out if it throws'
   await until(async () => (await queue.stats()).dead === 2);
   expect([...store.entries({ prefix: 'failed:' })]).toEqual([['failed:good', 'a,good,1,Error: no luck']]);
   expect(errors.filter((message) => message === 'onDead fails')).toHaveLength(1);
+});
+
+it.each([undefined, 'a'])(
+  'keeps the error of a job of the group %s while onDead times out',
+  async (group) => {
+    const { queue } = await embeddedQueue<number>();
+    await queue.add(1, { id: 'a', group });
+    const given = new Set<string>();
+    let timesOut = true;
+    queue.work(() => Promise.reject(new Error('no luck')), {
+      ...quiet,
+      attempts: 1,
+      leaseMs: 2_000,
+      onDead({ error }) {
+        given.add(error.split('\n')[0]!);
+        if (timesOut) throw new KvError('timeout', 'the key is busy');
+      },
+    });
+    await until(async () => (await queue.get('a'))?.state === 'dead');
+    expect(await queue.get('a')).toMatchObject({ error: expect.stringContaining('no luck') });
+    expect(await Array.fromAsync(queue.dead())).toMatchObject([
+      { error: expect.stringContaining('no luck') },
+    ]);
+    timesOut = false;
+    await until(async () => (await queue.stats()).dead === 1);
+    expect(await Array.fromAsync(queue.dead())).toMatchObject([
+      { error: expect.stringContaining('no luck') },
+    ]);
+    expect([...given]).toEqual(['Error: no luck']);
+  },
+);
+
+it('stores the writes of an onDead that takes longer than the timeout of the store', async () => {
+  const speed = 10;
+  const originMs = ticking.clock.nowMs();
+  const monotonicMs = () => speed * (ticking.clock.nowMs() - originMs);
+  const ports = {
+    clock: { monotonicMs, nowMs: () => Math.floor(originMs + monotonicMs()) },
+    timers: {
+      ...ticking.timers,
+      after: (ms: number, callback: () => void) => ticking.timers.after(ms / speed, callback),
+    },
+  };
+  await using store = await open(':memory:', {}, ports);
+  const queue = new Queue(store, 'mail', ports);
+  await queue.add(1);
+  queue.work(() => Promise.reject(new Error('no luck')), {
+    ...quiet,
+    attempts: 1,
+    async onDead(_, tx) {
+      await sleep(6_000 / speed);
+      tx.put('failed', 'yes');
+    },
+  });
+  await until(async () => (await queue.counts()).dead === 1);
+  expect(store.get('failed')).toBe('yes');
 });
 
 it('starts no job during a pause, also on a new worker, and shows that in stats', async () => {

@@ -5,7 +5,7 @@ import type { WorkerOptions } from '../options.js';
 import { GroupCommit } from '../stored/group-commit.js';
 import { parsed } from '../stored/job-data.js';
 import { lostResult } from '../stored/layout.js';
-import type { AnyTransaction, Tables } from '../stored/tables.js';
+import { type AnyTransaction, type Tables, unlessFull } from '../stored/tables.js';
 import type { Ending } from './lease.js';
 import { isPassing, type Reporter } from './reporter.js';
 import type { Run } from './run.js';
@@ -48,7 +48,11 @@ export class Endings {
       this.#reporter.report(error);
       if (end.phase === 'done' && end.result !== undefined)
         return this.store(run, { phase: 'done', error: lostResult }, isOrdered);
-      return this.#storeInPlace(run, end);
+      if (isFull || end.phase !== 'dead') return this.#storeInPlace(run, end);
+      // The next try of `onDead` needs the job's error, so the job keeps it if there is room.
+      return (
+        (await this.#storeInPlace(run, end, end.error).catch(unlessFull)) ?? this.#storeInPlace(run, end)
+      );
     }
   }
 
@@ -56,8 +60,8 @@ export class Endings {
     return this.#reporter.insist(() => lease.end(ending, this.#commits));
   }
 
-  async #storeInPlace({ lease }: Run, ending: Ending): Promise<Outcome> {
-    await this.#reporter.insist(() => lease.endInPlace(ending));
+  async #storeInPlace({ lease }: Run, ending: Ending, error?: string): Promise<Outcome> {
+    await this.#reporter.insist(() => lease.endInPlace(ending, error));
     return 'stays';
   }
 
@@ -74,9 +78,11 @@ export class Endings {
       await onDead({ id, group, data: parsed(lease.job.data), attempt, error: ending.error }, tx);
       return true;
     };
+    let tries = 0;
     try {
+      // The first transaction has the store's own timeout. A later one gets a whole lease, or a slow `onDead` would never succeed.
       return await this.#reporter.insist(
-        () => this.#tables.transaction(write),
+        () => this.#tables.transaction(write, (tries += 1) === 1 ? undefined : Math.ceil(leaseMs)),
         () => clock.monotonicMs() < endMs,
       );
     } catch (error) {
