@@ -167,7 +167,7 @@ export class Waiter {
       // A call does not time out beside a free permit. Otherwise a queue of impatient callers would leave the lock idle.
       { atMs: this.#terms.bounds.endsAtMs() - 2 * stepMs, act: () => this.#take(oldest.permit) },
     ];
-    // Those ahead may have given up, so the queue is read again while a permit stays free.
+    // If a permit stays free, the earlier waiters may have left. So a waiter near the front reads the queue again.
     const doubtAtMs = Math.max(oldest.freeAtMs, this.#queueReadAtMs) + stepMs + rank * this.#tripMs;
     if (this.#isAtFront) steps.push({ atMs: doubtAtMs, act: () => this.#readQueue() });
     return steps;
