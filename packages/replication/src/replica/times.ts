@@ -15,8 +15,13 @@ export function serverTime({ hlc }: { readonly hlc: HybridLogicalClock }): Times
   return orCeiling(hlc, () => hlc.wallTime());
 }
 
+/** Returns the time up to which this member may have called records expired (rule *Expiry*). */
+export function latestTime({ hlc }: { readonly hlc: HybridLogicalClock }): Timestamp {
+  return orCeiling(hlc, () => hlc.current());
+}
+
 /** A clock outside the range of timestamps must not turn an answer into an exception. */
-export function orCeiling(hlc: HybridLogicalClock, read: () => Timestamp): Timestamp {
+function orCeiling(hlc: HybridLogicalClock, read: () => Timestamp): Timestamp {
   try {
     return read();
   } catch {

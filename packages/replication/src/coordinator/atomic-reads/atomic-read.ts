@@ -10,11 +10,11 @@
 import { KvError, toKvError } from '@kv/errors';
 import { compareVersions, physicalMs, type Timestamp } from '@kv/hlc';
 
-import { serverTime } from '../../replica/times.js';
+import { latestTime, serverTime } from '../../replica/times.js';
 import { travelMs } from '../../replica/travel.js';
 import type { Batcher } from '../batching/batcher.js';
 import type { Caller } from '../caller.js';
-import { latestTime, reportDefect } from '../context.js';
+import { reportDefect } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
 import type { Holds, OwnHold } from './holds.js';

@@ -13,7 +13,8 @@ import {
   type ReplyFacts,
   type ScanReply,
 } from '../../messages/replies.js';
-import { type Context, latestTime } from '../context.js';
+import { latestTime } from '../../replica/times.js';
+import type { Context } from '../context.js';
 
 /** Returns the answer without a time beyond the drift bound, or a refusal if its record has expired only by such a time. */
 export function answerWithinDrift(context: Context, answer: ReadAnswer): ReadAnswer {
