@@ -8,9 +8,9 @@ import { type FoundRecord, scanRecords } from './record-scan.js';
  * file was synced. It does not trust the engine, so it also catches one that acknowledges before the sync.
  */
 export class DurableRecords {
-  #newest = new Map<string, Version>();
+  readonly #newest = new Map<string, Version>();
   /** The newest stamps that the disk held before it lost data. */
-  #lost = new Map<string, Version>();
+  readonly #lost = new Map<string, Version>();
   /** The records that are written but not yet synced, by path. */
   readonly #pending = new Map<string, FoundRecord[]>();
   readonly #onAppended: (record: FoundRecord) => void;
@@ -32,7 +32,7 @@ export class DurableRecords {
   }
 
   synced(path: string): void {
-    for (const record of this.#pending.get(path) ?? []) this.#note(record);
+    for (const record of this.#pending.get(path) ?? []) keepNewest(this.#newest, record);
     this.#pending.delete(path);
   }
 
@@ -53,7 +53,8 @@ export class DurableRecords {
    * @param again Whether the replica has not been rebuilt since its previous loss.
    */
   losesData({ again }: { readonly again: boolean }): void {
-    this.#lost = new Map([...(again ? this.#lost : []), ...this.#newest]);
+    if (!again) this.#lost.clear();
+    for (const [key, stamp] of this.#newest) keepNewest(this.#lost, { key, stamp });
   }
 
   /** Rescans all files. Call it when the disk has changed other than by a file operation. */
@@ -61,7 +62,7 @@ export class DurableRecords {
     this.#newest.clear();
     this.#pending.clear();
     for (const path of fileSystem.paths()) {
-      scanRecords(fileSystem.contents(path), (record) => this.#note(record));
+      scanRecords(fileSystem.contents(path), (record) => keepNewest(this.#newest, record));
     }
   }
 
@@ -75,11 +76,10 @@ export class DurableRecords {
       isAtLeast(this.#newest.get(key), version) || (isDoubtful && isAtLeast(this.#lost.get(key), version))
     );
   }
+}
 
-  #note({ key, stamp }: FoundRecord): void {
-    const before = this.#newest.get(key);
-    if (before === undefined || compareVersions(stamp, before) > 0) this.#newest.set(key, stamp);
-  }
+function keepNewest(stamps: Map<string, Version>, { key, stamp }: Pick<FoundRecord, 'key' | 'stamp'>): void {
+  if (!isAtLeast(stamps.get(key), stamp)) stamps.set(key, stamp);
 }
 
 function isAtLeast(held: Version | undefined, version: Version): boolean {
