@@ -195,6 +195,25 @@ describe('old copies of disks', () => {
     expect(await readAll()).toEqual(['corrupt']);
   });
 
+  it.each([4, 5])('are refused if an empty disk has merged from them, with %i members', async (count) => {
+    await fill(count, { partitions: 8 });
+    const owners = (await replicaSets())[0] as [string, string, string];
+    const [emptied, old, witness] = owners;
+    const bystanders = ids().filter((id) => !owners.includes(id));
+    await stop(bystanders);
+    const copy = cluster.copyDisk(old);
+    await putAll('quorum', emptied).catch(() => undefined);
+    await sleep(8_000);
+    await stop(owners);
+    cluster.putDisk(emptied);
+    cluster.putDisk(old, copy);
+    await start([emptied, old, ...bystanders]);
+    await sleep(6_000);
+    await start(witness);
+    await sleep(5_000);
+    expect(await refusedAt(emptied)).toContain(0);
+  });
+
   it('are noticed if they lack a single write', async () => {
     await fill(3);
     await sleep(2_000);
@@ -269,6 +288,20 @@ describe('a recovery of refused partitions', () => {
     expect(await readAll()).toEqual(['corrupt', 'right']);
     await recover();
     for (const id of ids()) expect(await readAll(id)).toEqual(['right']);
+  });
+
+  it('keeps the records that an emptied node had copied before its admission', async () => {
+    await fill(3);
+    await stop('c');
+    const key = Buffer.from('on two disks');
+    await cluster.node('a').coordinator.put({ key, value: key, consistency: 'quorum', wantPrevious: false });
+    await replaceDisks('a');
+    await replaceDisks('b');
+    await start('c');
+    await sleep(5_000);
+    await recover();
+    const { found } = await cluster.node('c').coordinator.get({ key, consistency: 'quorum' });
+    expect(found).toBe(true);
   });
 
   it('keeps a member that is down, if its partitions do without it', async () => {

@@ -10,6 +10,10 @@
  * left. That may be too little, if a write quorum has lost its disks or runs on old copies of them, or if every copy is damaged or lost.
  * The partition is then _in doubt_, and the rebuild does not end before the operator has accepted the loss (rule *Lost copies*).
  *
+ * A source cannot know that it runs on an old copy before a peer has told it. So this member judges each source's directory itself,
+ * when it concludes, by what its witnesses and its sources remember. It copies records without waiting for these memories, because
+ * until then they may lie on a single disk.
+ *
  * Before a source shows anything it notes durably that this member began a new incarnation, and names it in every reply from then on:
  * so a write that a source stores after the merge has passed its key cannot be completed by an acknowledgement that this copy gave
  * before its loss.
@@ -20,10 +24,11 @@
  * A new owner gets a partition in the same way, from the old ones; if it is one of them,
  * the local replica is a source too (rule *Transfer*).
  */
+import type { Directory } from '../admission/directory.js';
 import { quorumOf } from '../quorum/consistency-level.js';
 import type { CopyLoss } from '../quorum/decisions.js';
 import { incarnationOf } from '../quorum/incarnations.js';
-import { type Background, holdersOf, knowledgeOf, otherHolders } from '../repair/background.js';
+import { type Background, holdersOf, isOutdated, knowledgeOf, otherHolders } from '../repair/background.js';
 import { type MergeOptions, type Source, SourceMerge } from './source-merge.js';
 
 export interface RebuildOptions extends MergeOptions {
@@ -35,12 +40,18 @@ export interface RebuildOptions extends MergeOptions {
   readonly isOldCopy?: () => boolean;
 }
 
+interface MergedSource extends CopyLoss {
+  /** Whether the source may have lost records itself. */
+  readonly isSuspect: boolean;
+  readonly directory: Directory | undefined;
+}
+
 export class PartitionRebuild {
   readonly #partition: number;
   readonly #background: Background;
   readonly #options: RebuildOptions;
-  /** Owners that gave all they hold, and whether they may have lost records themselves. */
-  readonly #merged = new Map<number, CopyLoss & { readonly isSuspect: boolean }>();
+  /** The owners that gave all they hold. */
+  readonly #merged = new Map<number, MergedSource>();
   #isWhole = false;
   /** Sources are merged one after the other, because one may replace what another gave, and the second has little left to give. */
   #merging: Promise<void> = Promise.resolve();
@@ -64,6 +75,7 @@ export class PartitionRebuild {
     let awaited = asked.length;
     return new Promise((resolve) => {
       const conclude = (): void => {
+        this.#forgetOutdated();
         this.#isWhole ||= this.#isEnough(others.length) && (!this.isInDoubt || this.#isLossAccepted());
         if (this.#isWhole || awaited === 0) resolve(this.#isWhole);
       };
@@ -84,9 +96,21 @@ export class PartitionRebuild {
     const { decisions, replicationFactor, placement } = this.#background;
     const holders = holdersOf(this.#background, this.#partition);
     const copies = holders.flatMap((member) =>
-      member === placement.self ? this.#ownLoss() : (this.#merged.get(member) ?? []),
+      member === placement.self ? this.#ownLoss() : (this.#counted(member) ?? []),
     );
     return copies.length === holders.length && decisions.isInDoubt(copies, quorumOf(replicationFactor));
+  }
+
+  /** Such a source is asked again, and then tells whether it has lost its disk (rule *Lost copies*). */
+  #forgetOutdated(): void {
+    for (const [member, { directory }] of this.#merged)
+      if (isOutdated(this.#background, directory)) this.#merged.delete(member);
+  }
+
+  /** Returns a merged source, unless this member still lacks memories that could expose an old copy (rule *Lost copies*). */
+  #counted(member: number): MergedSource | undefined {
+    const { membership } = this.#background;
+    return membership.hasMemoriesOf?.(member) === false ? undefined : this.#merged.get(member);
   }
 
   #ownLoss(): CopyLoss {
@@ -110,7 +134,7 @@ export class PartitionRebuild {
     const isSourceItself =
       holdersOf(this.#background, partition).includes(placement.self) &&
       !engine.suspectPartitions.has(partition);
-    const sources = [...this.#merged.values()];
+    const sources = [...this.#merged.keys()].flatMap((member) => this.#counted(member) ?? []);
     return decisions.isRebuilt({
       replicationFactor,
       others,
@@ -125,11 +149,11 @@ export class PartitionRebuild {
     const answer = await this.#options.digestBatcher.digest(member, this.#partition);
     if (answer?.digest.kind !== 'digest') return;
     const source = { partition: this.#partition, member, digest: answer.digest, facts: answer.facts };
-    this.#merging = this.#merging.then(() => this.#merge(source)).catch(() => undefined);
+    this.#merging = this.#merging.then(() => this.#merge(source, answer.directory)).catch(() => undefined);
     await this.#merging;
   }
 
-  async #merge(source: Source): Promise<void> {
+  async #merge(source: Source, directory: Directory | undefined): Promise<void> {
     const isWanted = (): boolean => !this.#isWhole && this.#options.isWanted();
     if (!isWanted() || !this.#knowsAsMuchAs(source)) return;
     const merge = new SourceMerge(source, this.#background, { ...this.#options, isWanted });
@@ -139,7 +163,7 @@ export class PartitionRebuild {
     if (!(await merge.run())) return;
     for (const [other, state] of before) this.#merged.set(other, state);
     const { suspect: isSuspect, isDamaged = false, hasLostDisk = false } = source.digest;
-    this.#merged.set(source.member, { isSuspect, isDamaged, hasLostDisk });
+    this.#merged.set(source.member, { isSuspect, isDamaged, hasLostDisk, directory });
   }
 
   /**

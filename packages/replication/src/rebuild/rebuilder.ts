@@ -84,6 +84,12 @@ export class Rebuilder {
     }
   }
 
+  /** Like `wake`, but also ends the pause of the partitions that wait for their next try. */
+  resume(): void {
+    this.#paused.clear();
+    this.wake();
+  }
+
   /**
    * Begins all rebuilds again after a further loss, because what was merged after the earlier one is no longer enough.
    */
@@ -231,8 +237,7 @@ export class Rebuilder {
     if (this.#stopped) return;
     this.#cancelPause ??= this.#background.timers.after(this.#options.pauseMs, () => {
       this.#cancelPause = undefined;
-      this.#paused.clear();
-      this.wake();
+      this.resume();
     });
   }
 }

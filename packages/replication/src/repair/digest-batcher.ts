@@ -1,13 +1,20 @@
 import type { Directory } from '../admission/directory.js';
 import { digestsPerQuestionMax } from '../limits.js';
 import type { PartitionDigest, ReplyFacts } from '../messages/replies.js';
-import type { Background } from './background.js';
+import { type Background, isOutdated } from './background.js';
 
 /**
  * One partition's digest at another member, with the facts of the reply. It is undefined if the member did not answer,
  * or if its data directory is outdated.
  */
-export type DigestAnswer = { readonly digest: PartitionDigest; readonly facts: ReplyFacts } | undefined;
+export type DigestAnswer =
+  | {
+      readonly digest: PartitionDigest;
+      readonly facts: ReplyFacts;
+      /** The data directory from which the digest comes. A member of 0.16 does not tell it. */
+      readonly directory?: Directory | undefined;
+    }
+  | undefined;
 
 /** Sends the requests for digests of one turn together, because a node compares hundreds of partitions at a time. */
 export interface DigestBatcher {
@@ -38,16 +45,11 @@ export function createDigestBatcher(background: Background): DigestBatcher {
       .replica(member)
       ?.digest({ partitions, deadlineMs: timeoutMs })
       .catch(() => undefined);
-    const digests = reply?.kind === 'digests' && !isOutdated(reply.directory) ? reply.digests : [];
-    for (const [index, { answer }] of questions.entries()) {
-      const digest = digests[index];
-      answer(reply === undefined || digest === undefined ? undefined : { digest, facts: reply });
-    }
-  }
-
-  /** An old copy that has not heard its verdict yet would pass for a whole source, and hide the loss (rule *Lost copies*). */
-  function isOutdated(shown: Directory | undefined): boolean {
-    return shown !== undefined && background.membership.isOutdated?.(shown) === true;
+    const answers =
+      reply?.kind === 'digests' && !isOutdated(background, reply.directory)
+        ? reply.digests.map((digest) => ({ digest, facts: reply, directory: reply.directory }))
+        : [];
+    for (const [index, { answer }] of questions.entries()) answer(answers[index]);
   }
 
   return {

@@ -129,9 +129,45 @@ export const rebuildBugs: readonly DeliberateBug[] = [
     checker: 'refusal',
     profile: 'old-copies',
     ...replacing({
-      file: 'replication/repair/digest-batcher.js',
-      code: '!isOutdated(reply.directory)',
-      instead: 'true',
+      file: 'replication/repair/background.js',
+      code: 'membership.isOutdated?.(shown) === true',
+      instead: 'false',
+    }),
+  },
+  {
+    name: 'sources-judged-once',
+    breaks: 'a source still counts for a rebuild after it has turned out to be an old copy',
+    rule: 'Lost copies',
+    checker: 'refusal',
+    profile: 'hidden-old-copies',
+    ...replacing({
+      file: 'replication/rebuild/partition-rebuild.js',
+      code: 'this.#forgetOutdated();',
+      instead: '',
+    }),
+  },
+  {
+    name: 'sources-judged-without-memories',
+    breaks: 'a rebuild ends before the member has heard what its sources remember of each other',
+    rule: 'Lost copies',
+    checker: 'refusal',
+    profile: 'hidden-old-copies',
+    ...replacing({
+      file: 'replication/rebuild/partition-rebuild.js',
+      code: 'membership.hasMemoriesOf?.(member) === false',
+      instead: 'false',
+    }),
+  },
+  {
+    name: 'unjudged-copy-repairs',
+    breaks: 'an old copy repairs a peer before that peer has judged its directory',
+    rule: 'Lost copies',
+    checker: 'resurrection',
+    profile: 'hidden-old-copies',
+    ...replacing({
+      file: 'replication/repair/anti-entropy.js',
+      code: 'membership.hasMemoriesOf?.(member) === false',
+      instead: 'membership === undefined',
     }),
   },
   {

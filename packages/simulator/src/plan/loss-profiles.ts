@@ -40,3 +40,11 @@ export const oldCopies = {
     { staged: ['staged-old-copies-in-turn', 'staged-stopped-copies', 'staged-power-cuts-in-rebuild'] },
   ],
 } as const satisfies Profile;
+
+/** Old copies are admitted and merged from while the only member that remembers them is down (rule *Lost copies*). */
+export const hiddenOldCopies = {
+  ...oldCopies,
+  // These sizes have separate replica sets. In a set without that member, the old copies would serve for good.
+  nodes: [6, 9],
+  workloads: [{ staged: ['staged-old-copies-behind-witness'] }],
+} as const satisfies Profile;

@@ -4,7 +4,7 @@ import { exportProfiles } from './export-profiles.js';
 import { fastPathProfiles } from './fast-path-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
-import { lossProfiles, oldCopies } from './loss-profiles.js';
+import { hiddenOldCopies, lossProfiles, oldCopies } from './loss-profiles.js';
 import type { Profile } from './profile.js';
 import { groupProfiles, queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
@@ -487,6 +487,7 @@ export const profiles = {
   'cache-absence': cacheAbsence,
   ...fastPathProfiles,
   ...groupProfiles,
+  'hidden-old-copies': { ...harmedCopies, ...hiddenOldCopies },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;

@@ -50,6 +50,34 @@ export async function restoreTooManyCopies(stage: Stage): Promise<Undo | undefin
   return stage.end;
 }
 
+/**
+ * One owner is emptied and others are restored, while the only member that remembers them is down. So the old copies are admitted, and
+ * the emptied owner merges from them. The clients are cut off, because old copies serve until that member has objected.
+ */
+export async function restoreBehindWitness(stage: Stage): Promise<Undo | undefined> {
+  const target = await writtenTarget(stage);
+  if (target === undefined) return undefined;
+  const victims = target.owners.slice(0, majorityOf(target.owners));
+  const witnesses = target.owners.slice(victims.length);
+  const bystanders = stage.members.filter((machine) => !target.owners.includes(machine));
+  const meet = stage.cut(bystanders, target.owners);
+  const snapshots = await agedSnapshots(stage, target, victims.slice(1));
+  if (snapshots === undefined) return stage.end;
+  const reconnect = stage.cut(stage.clients, stage.members);
+  for (const witness of witnesses) witness.holdDown();
+  await Promise.all(witnesses.map((witness) => witness.kill()));
+  await restore(snapshots);
+  await victims[0]!.loseDisk({ hasSameFlags: stage.view.epoch === 1 });
+  await meet();
+  for (const victim of victims) victim.start();
+  await stage.sleep(3 * shownAfterMs);
+  for (const witness of witnesses) witness.start();
+  await expectRefusal(stage, target);
+  await reconnect();
+  stage.operator.call({ onRecover: () => stage.burst(300, { paceMs: 30 }) });
+  return stage.end;
+}
+
 /** One owner is restored, or each owner as soon as the one before it is rebuilt. No member may refuse anything. */
 export async function restoreCopiesInTurn(stage: Stage): Promise<Undo | undefined> {
   const target = await writtenTarget(stage);
