@@ -367,6 +367,19 @@ describe('nothing is refused', () => {
     expect([await readAll(), hasEverRefused()]).toEqual([['right'], false]);
   });
 
+  it.each([300, 4_000])('if a source restarts, and dies after %i ms, once it has been merged', async (ms) => {
+    await fill(3);
+    await stop('c');
+    await replaceDisks('a');
+    await stop('b');
+    await start('b');
+    await sleep(ms);
+    await stop('b');
+    await start('c');
+    await sleep(5_000);
+    expect([await readAll(), hasEverRefused()]).toEqual([['right'], false]);
+  });
+
   it('if two of five copies are lost at once', async () => {
     await fill(5, { replicationFactor: 5 });
     await replaceDisks('ab');

@@ -103,8 +103,12 @@ export class PartitionRebuild {
 
   /** Such a source is asked again, and then tells whether it has lost its disk (rule *Lost copies*). */
   #forgetOutdated(): void {
-    for (const [member, { directory }] of this.#merged)
-      if (isOutdated(this.#background, directory)) this.#merged.delete(member);
+    const { membership } = this.#background;
+    for (const [member, { directory }] of this.#merged) {
+      // What a source showed before a restart always looks outdated, although the source has lost nothing.
+      const latest = directory && (membership.afterRestart?.(directory) ?? directory);
+      if (isOutdated(this.#background, latest)) this.#merged.delete(member);
+    }
   }
 
   /** Returns a merged source, unless this member still lacks memories that could expose an old copy (rule *Lost copies*). */
