@@ -8,4 +8,11 @@ export interface AcceptedDifference {
 }
 
 /** This list is emptied when a release becomes the baseline. */
-export const acceptedDifferences: readonly AcceptedDifference[] = [];
+export const acceptedDifferences: readonly AcceptedDifference[] = [
+  {
+    pattern: /client without zone, linearizable, .*put of .*: kB between zones/,
+    reason:
+      'A put in one round goes to one owner, which sends it to both others. If that owner is in another zone, the value crosses zones three times.',
+    changelog: 'default puts can cause more traffic between zones',
+  },
+];
