@@ -1,11 +1,13 @@
-import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { mkdtempDisposableSync, writeFileSync } from 'node:fs';
 import { availableParallelism, tmpdir } from 'node:os';
 import { join } from 'node:path';
 
 import { largeYoungHeap, runChild, withoutInlining } from './child.mjs';
 import { setUpIfStale } from './set-up.mjs';
 import { filesAt, testFilesOf } from './test-files.mjs';
-import { readResult, summarize } from './test-results.mjs';
+import { groupsOf } from './test-groups.mjs';
+import { readResults, summarize } from './test-results.mjs';
+import { root } from './workspace.mjs';
 
 /** Many quick tests wait for timers and sockets, so one more worker fills the cores. A long test starts processes of its own. */
 const workersOf = { quick: availableParallelism() + 1, long: availableParallelism() };
@@ -14,7 +16,7 @@ const workersMax = 4;
 
 /**
  * Builds, runs the quick or the long tests of all packages in one pool of workers, and ends with the line `N passed, N failed`.
- * `KV_TEST_REPORT` names a file for the result as JSON.
+ * `KV_TEST_REPORT` names a file for the results, with a line of JSON for each test file. With `KV_TEST_ALONE=1`, quick files share no modules.
  *
  * @param paths limits the run to these files and folders
  */
@@ -32,33 +34,36 @@ export async function runTests(suite, paths) {
   const files = paths.length === 0 ? all : [...new Set(paths.flatMap(below))];
   await setUpIfStale();
   const options = [`--maxWorkers=${Math.min(workersOf[suite], workersMax)}`];
-  const report = process.env.KV_TEST_REPORT;
-  delete process.env.KV_TEST_REPORT;
-  // Unless it is silent, jest ends by repeating the hundreds of paths that it was given.
-  if (paths.length === 0 || report !== undefined) options.push('--silent');
-  const { result, exitCode } = await runJest(files, options);
-  const { lines, passed, failed } = summarize(files, result);
-  if (report !== undefined) writeFileSync(report, JSON.stringify({ passed, failed }));
+  if (paths.length === 0 || process.env.KV_TEST_REPORT !== undefined) options.push('--silent');
+  const isGrouped = suite === 'quick' && process.env.KV_TEST_ALONE !== '1';
+  const groups = isGrouped ? groupsOf(files).filter((group) => group.files.length > 1) : [];
+  const { results, exitCode } = await runJest(files, groups, options);
+  const { lines, failed } = summarize(files, results);
   process.stdout.write(`${lines.join('\n')}\n`);
   process.exitCode = failed === 0 && exitCode === 0 ? 0 : 1;
 }
 
-async function runJest(files, options) {
-  const scratch = mkdtempSync(join(tmpdir(), 'kv-test-'));
-  const resultFile = join(scratch, 'result.json');
-  // A test that starts `npm run kv` must not rebuild beside the other tests.
-  process.env.KV_SKIP_SETUP = '1';
-  // Node parses these certificates at the start of each process, and the tests bring their own.
-  delete process.env.NODE_EXTRA_CA_CERTS;
-  try {
-    const { exitCode } = await runChild(process.execPath, [
-      ...[largeYoungHeap, withoutInlining],
-      ...['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
-      ...['node_modules/jest/bin/jest.js', '--ci', ...options],
-      ...['--json', `--outputFile=${resultFile}`, '--runTestsByPath', ...files],
-    ]);
-    return { result: readResult(resultFile), exitCode };
-  } finally {
-    rmSync(scratch, { recursive: true });
-  }
+async function runJest(files, groups, options) {
+  using scratch = mkdtempDisposableSync(join(tmpdir(), 'kv-test-'));
+  const report = process.env.KV_TEST_REPORT ?? join(scratch.path, 'results.jsonl');
+  const env = {
+    KV_TEST_PLAN: join(scratch.path, 'plan.json'),
+    KV_TEST_REPORT: undefined,
+    // A test that starts `npm run kv` must not rebuild beside the other tests.
+    KV_SKIP_SETUP: '1',
+    // Node parses these certificates at the start of each process, and the tests bring their own.
+    NODE_EXTRA_CA_CERTS: undefined,
+  };
+  writeFileSync(env.KV_TEST_PLAN, JSON.stringify({ report, groups }));
+  const loadedByOthers = new Set(groups.flatMap((group) => group.files.slice(1)));
+  const words = [
+    ...[largeYoungHeap, withoutInlining],
+    ...['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
+    ...['node_modules/jest/bin/jest.js', '--ci', ...options],
+    `--reporters=${join(root, 'scripts/run/test-reporter.mjs')}`,
+    ...(groups.length === 0 ? [] : [`--setupFilesAfterEnv=${join(root, 'jest.groups.mjs')}`]),
+    ...['--runTestsByPath', ...files.filter((file) => !loadedByOthers.has(file))],
+  ];
+  const { exitCode } = await runChild(process.execPath, words, { env });
+  return { results: readResults(report), exitCode };
 }

@@ -1,82 +1,64 @@
-import { readFileSync } from 'node:fs';
-
-import { pathFromRoot } from './workspace.mjs';
+import { existsSync, readFileSync } from 'node:fs';
 
 const slowestShown = 15;
 const failedShownPerFile = 5;
 
 /**
- * Returns what a run of tests wrote, or undefined if it ended before it had written all of it.
- *
- * @returns {{ testResults: object[] } | undefined}
+ * @typedef {object} FileResult
+ * @property {string} file
+ * @property {number} durationMs
+ * @property {number} passed
+ * @property {number} failed A file that fails outside its tests, for example while it is loaded, has one failure.
+ * @property {string[]} failedTitles
+ * @property {string[]} skippedTitles
  */
-export function readResult(file) {
-  try {
-    return JSON.parse(readFileSync(file, 'utf8'));
-  } catch {
-    return undefined;
-  }
+
+/**
+ * Returns the results that a run of tests has written so far.
+ *
+ * @returns {FileResult[]}
+ */
+export function readResults(report) {
+  const wholeLines = existsSync(report) ? readFileSync(report, 'utf8').split('\n').slice(0, -1) : [];
+  return wholeLines.map((line) => JSON.parse(line));
 }
 
 /**
  * The lines that end a run: the slowest files, the skipped tests, the tests that failed, and `N passed, N failed`.
- * A file counts as one failure if it has no result, or if it failed outside its tests, for example while it was loaded.
+ * A file without a result counts as one failure.
  *
  * @param {string[]} files
- * @param {ReturnType<typeof readResult>} report
+ * @param {FileResult[]} results
  * @returns {{ lines: string[], passed: number, failed: number }}
  */
-export function summarize(files, report) {
-  const testResults = report?.testResults ?? [];
-  const results = new Map(testResults.map((result) => [pathFromRoot(result.name), result]));
-  const tests = testResults.flatMap(({ assertionResults }) => assertionResults);
-  const failures = files
-    .map((file) => ({ file, count: failuresOf(results.get(file)) }))
-    .filter(({ count }) => count > 0);
-  const failed = failures.reduce((sum, { count }) => sum + count, 0);
-  const passed = withStatus(tests, 'passed').length;
+export function summarize(files, results) {
+  const missing = files.filter((file) => !results.some((result) => result.file === file));
+  const passed = results.reduce((sum, result) => sum + result.passed, 0);
+  const failed = results.reduce((sum, result) => sum + result.failed, missing.length);
   const lines = [
     ...slowestOf(results),
-    ...skipsOf(tests),
-    ...failures.flatMap(({ file, count }) =>
-      results.has(file)
-        ? [`${count} failed in ${file}`, ...failedTitlesOf(results.get(file))]
-        : `no test result from ${file}`,
-    ),
+    ...skipsOf(results),
+    ...results.flatMap(failuresOf),
+    ...missing.map((file) => `no test result from ${file}`),
     `${passed} passed, ${failed} failed`,
   ];
   return { lines, passed, failed };
 }
 
-const withStatus = (tests, ...statuses) => tests.filter(({ status }) => statuses.includes(status));
-
-function failuresOf(result) {
-  if (result === undefined) return 1;
-  return Math.max(withStatus(result.assertionResults, 'failed').length, result.status === 'failed' ? 1 : 0);
-}
-
-function failedTitlesOf({ assertionResults }) {
-  const shown = withStatus(assertionResults, 'failed').slice(0, failedShownPerFile);
-  return shown.map(({ fullName }) => `  ${fullName}`);
-}
-
 function slowestOf(results) {
-  const slowest = [...results]
-    .map(([file, { startTime, endTime }]) => ({ file, seconds: (endTime - startTime) / 1_000 }))
-    .sort((first, second) => second.seconds - first.seconds)
-    .slice(0, slowestShown);
-  return [
-    'slowest files',
-    ...slowest.map(({ file, seconds }) => `${seconds.toFixed(1).padStart(7)} s  ${file}`),
-  ];
+  const slowest = results.toSorted((first, second) => second.durationMs - first.durationMs);
+  const lineOf = ({ file, durationMs }) => `${(durationMs / 1_000).toFixed(1).padStart(7)} s  ${file}`;
+  return ['slowest files', ...slowest.slice(0, slowestShown).map(lineOf)];
 }
 
-/** The titles of skipped tests. A title that says `(needs ...)` stands for all the tests below it. */
-function skipsOf(tests) {
-  const skipped = withStatus(tests, 'pending', 'todo');
-  if (skipped.length === 0) return [];
-  const titles = skipped.map(
-    ({ ancestorTitles, fullName }) => ancestorTitles.find((title) => title.includes('(needs ')) ?? fullName,
-  );
-  return [`${skipped.length} skipped`, ...[...new Set(titles)].map((title) => `  ${title}`)];
+function skipsOf(results) {
+  const titles = results.flatMap(({ skippedTitles }) => skippedTitles);
+  return titles.length === 0 ? [] : [`${titles.length} skipped`, ...[...new Set(titles)].map(indented)];
 }
+
+function failuresOf({ file, failed, failedTitles }) {
+  if (failed === 0) return [];
+  return [`${failed} failed in ${file}`, ...failedTitles.slice(0, failedShownPerFile).map(indented)];
+}
+
+const indented = (title) => `  ${title}`;

@@ -16,6 +16,14 @@ export function workspacePackages() {
     .map((folder) => ({ folder, manifest: readManifest(folder) }));
 }
 
+let packageFolders;
+
+/** Returns the folder of the package that a file belongs to, if there is one. Both are paths from the root. */
+export function packageFolderOf(file) {
+  packageFolders ??= workspacePackages().map(({ folder }) => pathFromRoot(folder));
+  return packageFolders.find((folder) => file.startsWith(`${folder}/`));
+}
+
 /** The absolute paths of all files below a folder, except hidden, installed and built ones. */
 export function filesBelow(folder) {
   return readdirSync(folder, { withFileTypes: true })

@@ -10,8 +10,8 @@ import { workspace } from './project-files.js';
 /** Returns the long test files and the titles of the other checks that a run would start. */
 async function checksOf(name: keyof typeof runs, ...chosen: string[]): Promise<string[]> {
   const checks: string[] = [];
-  const note = (title: string, words: unknown): Promise<void> => {
-    if (title.startsWith('long tests')) checks.push(...(words as string[]).filter(isFile));
+  const note = (title: string, what: unknown): Promise<void> => {
+    if (title.startsWith('long tests')) checks.push(...(what as { files: string[] }).files);
     else if (!title.startsWith('install')) checks.push(title);
     return Promise.resolve();
   };
@@ -92,24 +92,4 @@ describe('.ci/run release', () => {
       stderr: expect.stringContaining(`nothing called "${word}". Its parts are: manifests, fuzz, crash`),
     });
   });
-});
-
-it('a run goes on after a failed step, repeats none, and counts a test command that ran no test as failed', async () => {
-  const program = `import { Steps } from './scripts/ci/steps.mjs';
-    const steps = new Steps();
-    const node = (script) => [process.execPath, '-e', script];
-    const write = node('fs.writeFileSync(process.env.KV_TEST_REPORT, process.argv[1])');
-    const reporting = (passed, failed) => [...write, JSON.stringify({ passed, failed })];
-    await steps.command('bad', node('console.log("tried"); process.exit(1)'));
-    await steps.command('good', node('console.log("ran")'), { isBeside: true });
-    await steps.tests('silent', node(''));
-    await steps.tests('skips', reporting(0, 0));
-    await steps.tests('tests', reporting(4, 2));
-    console.log(steps.sumUp());`;
-  const output = await runIn(workspace, process.execPath, ['--input-type=module', '-e', program]);
-  const [steps, summary] = output.replaceAll(/ +\d+ s +/g, ' ').split('== all steps\n');
-  expect(steps).toContain('== bad\ntried\nFAILED bad\n\n== good\nran\n');
-  expect(summary).toBe(
-    'FAILED bad\npassed good\nFAILED silent\nFAILED skips\nFAILED tests\n\n4 passed, 5 failed\nfalse\n',
-  );
 });

@@ -4,7 +4,9 @@ import { describe, expect, it } from '@jest/globals';
 
 import { longTests, quickExceptions } from '../../../scripts/run/long-tests.mjs';
 import { testFiles, testFilesOf } from '../../../scripts/run/test-files.mjs';
-import { readResult, summarize } from '../../../scripts/run/test-results.mjs';
+import { groupsOf } from '../../../scripts/run/test-groups.mjs';
+import { resultsOf } from '../../../scripts/run/test-reporter.mjs';
+import { readResults, summarize } from '../../../scripts/run/test-results.mjs';
 import { runIn } from './installation.js';
 import { projectFiles, workspace } from './project-files.js';
 
@@ -28,24 +30,51 @@ describe('npm test and npm run test:long', () => {
   });
 });
 
+describe('the groups of quick files that share their modules', () => {
+  const files = testFilesOf('quick');
+  const groups = groupsOf(files);
+  const groupOf = (file: string) => groups.find((group) => group.files.includes(file));
+
+  it('hold each file once', () => {
+    expect(groups.flatMap((group) => group.files).sort()).toEqual(files.toSorted());
+    expect(groups.length).toBeLessThan(files.length / 5);
+  });
+
+  it('leave a file alone if it mocks a module or awaits at its top level', () => {
+    for (const file of ['apps/cli/test/changing-bucket.test.ts', 'packages/session/test/saves.test.ts']) {
+      expect(groupOf(file)?.files).toEqual([file]);
+    }
+  });
+
+  it('give the hooks of a fixture only to the files that import it', () => {
+    expect(groupOf('apps/node/test/anti-entropy.test.ts')?.fixtures).toEqual([
+      'apps/node/test/virtual-time.ts',
+    ]);
+    expect(groupOf('apps/node/src/configuration/quotas.test.ts')?.fixtures).toEqual([]);
+  });
+});
+
 describe('the end of a run', () => {
   const test = (status: string, ...titles: string[]) => ({
     status,
     ancestorTitles: titles.slice(0, -1),
-    fullName: titles.join(' '),
+    title: titles.at(-1),
   });
   const [passed, failed] = [test('passed'), test('failed', 'z')];
-  const file = (name: string, assertionResults: object[], { status = 'passed', endTime = 0 } = {}) => ({
-    ...{ name: join(workspace, name), status, assertionResults },
-    ...{ startTime: 0, endTime },
-  });
-  const linesOf = (files: string[], ...testResults: object[]): string[] =>
-    summarize(files, { testResults }).lines;
+  const file = (
+    name: string,
+    testResults: object[],
+    { testExecError, end = 0, group }: Record<string, unknown> = {},
+  ) =>
+    resultsOf(
+      { testFilePath: join(workspace, name), testResults, testExecError, perfStats: { start: 0, end } },
+      group,
+    );
+  const linesOf = (files: string[], ...results: ReturnType<typeof file>[]): string[] =>
+    summarize(files, results.flat()).lines;
 
   it('adds up what every file reports', () => {
-    const second = file('b', [passed, failed, failed, test('pending', 'x'), test('todo', 'y')], {
-      status: 'failed',
-    });
+    const second = file('b', [passed, failed, failed, test('pending', 'x'), test('todo', 'y')]);
     expect(linesOf(['a', 'b'], file('a', [passed, passed]), second).slice(-7)).toEqual([
       ...['2 skipped', '  x', '  y'],
       ...['2 failed in b', '  z', '  z'],
@@ -73,20 +102,29 @@ describe('the end of a run', () => {
     ]);
   });
 
-  it.each(['no-such-file', 'README.md'])('counts all files as failed without a whole report: %s', (name) => {
-    expect(summarize(['a', 'b'], readResult(join(workspace, name)))).toMatchObject({ failed: 2 });
+  it('counts all files as failed without a report', () => {
+    expect(summarize(['a', 'b'], readResults(join(workspace, 'no-such-file')))).toMatchObject({ failed: 2 });
+  });
+
+  it('names the file of a group in which a test has failed, and one that has no test', () => {
+    const files = ['a', 'b', 'c'];
+    const tests = [test('passed', 'a', 'x'), test('failed', 'b', 'y', 'z')];
+    expect(linesOf(files, file('a', tests, { group: { files } })).slice(-4)).toEqual([
+      ...['1 failed in b', '  y z', '1 failed in c'],
+      '1 passed, 2 failed',
+    ]);
   });
 
   it('counts a file that could not even be loaded as failed', () => {
-    expect(linesOf(['a'], file('a', [], { status: 'failed' })).at(-1)).toBe('0 passed, 1 failed');
+    expect(linesOf(['a'], file('a', [], { testExecError: {} })).at(-1)).toBe('0 passed, 1 failed');
   });
 
   it('counts a file that fails after its tests have passed as failed', () => {
-    expect(linesOf(['a'], file('a', [passed], { status: 'failed' })).at(-1)).toBe('1 passed, 1 failed');
+    expect(linesOf(['a'], file('a', [passed], { testExecError: {} })).at(-1)).toBe('1 passed, 1 failed');
   });
 
   it('names the slowest files first', () => {
-    const results = [file('a', [passed], { endTime: 900 }), file('b', [passed], { endTime: 12_000 })];
+    const results = [file('a', [passed], { end: 900 }), file('b', [passed], { end: 12_000 })];
     expect(linesOf(['a', 'b'], ...results).slice(0, 3)).toEqual([
       'slowest files',
       '   12.0 s  b',

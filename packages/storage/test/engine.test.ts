@@ -1,4 +1,4 @@
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 import { zeroTimestamp } from '@kv/hlc';
 import {
   createManualClock,
@@ -23,7 +23,6 @@ import {
 } from './engine-harness.js';
 
 // Many small cases: on a busy machine they take longer than the default allows.
-jest.setTimeout(60_000);
 
 const turns = async (count: number): Promise<void> => {
   for (let turn = 0; turn < count; turn += 1) await new Promise((resolve) => setImmediate(resolve));

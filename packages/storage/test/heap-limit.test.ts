@@ -2,10 +2,9 @@ import { execFile } from 'node:child_process';
 import { fileURLToPath } from 'node:url';
 import { promisify } from 'node:util';
 
-import { describe, expect, it, jest } from '@jest/globals';
+import { describe, expect, it } from '@jest/globals';
 
 // A child process fills its memory: on a busy machine that takes longer than the default allows.
-jest.setTimeout(60_000);
 
 const filler = fileURLToPath(new URL('./fill-memory.mjs', import.meta.url));
 

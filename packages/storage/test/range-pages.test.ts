@@ -9,7 +9,6 @@ import { readRecords } from '../src/record/record.js';
 import { bytesOf, openOn, recordOf, textOf } from './engine-harness.js';
 
 // Many small cases: on a busy machine they take longer than the default allows.
-jest.setTimeout(60_000);
 
 const fill = (engine: StorageEngine, keys: readonly string[], order = 1): void => {
   for (let start = 0; start < keys.length; start += 500) {

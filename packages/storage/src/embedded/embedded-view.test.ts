@@ -1,4 +1,4 @@
-import { afterEach, beforeEach, describe, expect, it, jest } from '@jest/globals';
+import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { createManualClock, createMemoryFileSystem, type ManualClock } from '@kv/testing';
 import * as fc from 'fast-check';
 
@@ -7,7 +7,6 @@ import { open } from './open.js';
 import type { KvStore, KvView } from './store.js';
 
 // Many small cases: on a busy machine they take longer than the default allows.
-jest.setTimeout(60_000);
 
 const code = (expected: string) => expect.objectContaining({ code: expected });
 const turn = () => new Promise<void>((resolve) => void setImmediate(resolve));
