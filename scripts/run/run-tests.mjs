@@ -14,6 +14,9 @@ const workersOf = { quick: availableParallelism() + 1, long: availableParallelis
 /** A container with a CPU quota reports all the cores of its host. */
 const workersMax = 4;
 
+/** With Node's defaults, full collections take a fifth of the quick tests' CPU time, although the cores are busy and memory is not short. */
+const heapOptionsOf = { quick: ['--initial-old-space-size=512', '--single-threaded-gc'], long: [] };
+
 /**
  * Builds, runs the quick or the long tests of all packages in one pool of workers, and ends with the line `N passed, N failed`.
  * `KV_TEST_REPORT` names a file for the results, with a line of JSON for each test file. With `KV_TEST_ALONE=1`, quick files share no modules.
@@ -35,15 +38,15 @@ export async function runTests(suite, paths) {
   await setUpIfStale();
   const options = [`--maxWorkers=${Math.min(workersOf[suite], workersMax)}`];
   if (paths.length === 0 || process.env.KV_TEST_REPORT !== undefined) options.push('--silent');
-  const isGrouped = suite === 'quick' && process.env.KV_TEST_ALONE !== '1';
-  const groups = isGrouped ? groupsOf(files).filter((group) => group.files.length > 1) : [];
-  const { results, exitCode } = await runJest(files, groups, options);
+  const { results, exitCode } = await runJest(suite, files, options);
   const { lines, failed } = summarize(files, results);
   process.stdout.write(`${lines.join('\n')}\n`);
   process.exitCode = failed === 0 && exitCode === 0 ? 0 : 1;
 }
 
-async function runJest(files, groups, options) {
+async function runJest(suite, files, options) {
+  const isGrouped = suite === 'quick' && process.env.KV_TEST_ALONE !== '1';
+  const groups = isGrouped ? groupsOf(files).filter((group) => group.files.length > 1) : [];
   using scratch = mkdtempDisposableSync(join(tmpdir(), 'kv-test-'));
   const report = process.env.KV_TEST_REPORT ?? join(scratch.path, 'results.jsonl');
   const env = {
@@ -57,7 +60,7 @@ async function runJest(files, groups, options) {
   writeFileSync(env.KV_TEST_PLAN, JSON.stringify({ report, groups }));
   const loadedByOthers = new Set(groups.flatMap((group) => group.files.slice(1)));
   const words = [
-    ...[largeYoungHeap, withoutInlining],
+    ...[largeYoungHeap, withoutInlining, ...heapOptionsOf[suite]],
     ...['--experimental-vm-modules', '--disable-warning=ExperimentalWarning'],
     ...['node_modules/jest/bin/jest.js', '--ci', ...options],
     `--reporters=${join(root, 'scripts/run/test-reporter.mjs')}`,
