@@ -94,9 +94,10 @@ export class Steps {
       this.#passedChecks.add(results.filter(hasWhollyPassed).map(({ file }) => checkOf(file)));
     };
     const act = async (step) => {
-      using _recorder = setInterval(record, recordEveryMs);
+      const timer = setInterval(record, recordEveryMs);
       process.prependListener('exit', record);
       const hasSucceeded = await step.exec(wordsFor(due), { KV_TEST_REPORT: report });
+      clearInterval(timer);
       process.off('exit', record);
       record();
       const { passed, failed } = summarize(due, readResults(report));
