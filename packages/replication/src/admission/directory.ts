@@ -19,7 +19,7 @@ export interface Directory {
   readonly openedSequence: number;
   /** Is true if the member has been admitted, with this directory or an earlier one (rule *Lost copies*). */
   readonly hasServed?: boolean | undefined;
-  /** The member's memory limit, which still counts while it is away (rule *Eviction*). A member of 0.16 tells it only in its heartbeat. */
+  /** The member's memory limit, which still counts while it is away (rule *Eviction*). */
   readonly memoryBytesMax?: number | undefined;
 }
 
