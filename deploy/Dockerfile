@@ -1,11 +1,11 @@
-# Build it in the root of a clone: docker build -f deploy/Dockerfile -t kv:0.17.0 .
+# Build it in the root of a clone: docker build -f deploy/Dockerfile -t kv:0.18.0 .
 
 FROM node:26-bookworm AS build
 WORKDIR /src
 COPY . .
 RUN npm pack --silent
 WORKDIR /opt/kv
-RUN npm install --no-audit --no-fund /src/kv-0.17.0.tgz
+RUN npm install --no-audit --no-fund /src/kv-0.18.0.tgz
 
 FROM node:26-bookworm-slim
 COPY --from=build /opt/kv /opt/kv

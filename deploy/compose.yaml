@@ -9,7 +9,7 @@
 name: kv
 
 x-container: &container
-  image: kv:0.17.0
+  image: kv:0.18.0
   pull_policy: never # It is built here; an image of that name in a registry would be somebody else's.
   restart: unless-stopped
   read_only: true

@@ -5,7 +5,7 @@ import { startApplication } from './application.mjs';
 import { enterNamespace } from './namespace.mjs';
 import { eventually } from './shell.mjs';
 
-const lastRelease = 'f4db5f607b0dc60f7cfd5d7dc9bf886d3f820f96';
+const lastRelease = 'b66dbac7388285a83d49a369692bbf867528c855';
 const nodes = 'app.kubernetes.io/component=nodes';
 const upgrade = 'helm upgrade kv deploy/helm/kv --values values.yaml';
 const wrongUpgrade = `${upgrade} --set settings.partitions=8`;

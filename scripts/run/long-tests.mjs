@@ -90,7 +90,6 @@ export const longTests = [
   'apps/redis/test/joining.test.ts',
   'apps/redis/test/order.test.ts',
   'apps/redis/test/atomic-reads.test.ts',
-  'apps/redis/test/polled-reads.test.ts',
   'apps/redis/test/popular-values.test.ts',
   'apps/redis/test/pubsub-faults.test.ts',
   'apps/redis/test/refusals.test.ts',

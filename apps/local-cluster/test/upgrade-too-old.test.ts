@@ -14,7 +14,7 @@ import { startAgain } from './start-again.js';
 jest.setTimeout(600_000);
 
 const stage = createStage();
-const advice = 'upgrade all nodes to 0.16 first';
+const advice = 'upgrade all nodes to 0.17 first';
 
 function untilLogHasAdvice({ logPath }: LocalNode): Promise<void> {
   return eventually('the log has the advice', async () => (await readFile(logPath, 'utf8')).includes(advice));
@@ -23,7 +23,7 @@ function untilLogHasAdvice({ logPath }: LocalNode): Promise<void> {
 (isInHistory(releases['0.8']) ? describe : describe.skip)(
   'releases that are too old (needs the git history)',
   () => {
-    it.each(['0.8', '0.15'] as const)(
+    it.each(['0.8', '0.16'] as const)(
       'a new node among nodes of %s names the upgrade step, does not serve, and can be rolled back',
       async (version) => {
         const { nodes, flags, releasedClient, todaysClient } = await startReleasedCluster(
@@ -49,8 +49,8 @@ function untilLogHasAdvice({ logPath }: LocalNode): Promise<void> {
       },
     );
 
-    it('a node of 0.15 cannot join, and its client is served', async () => {
-      const released = await loadReleased(releases['0.15']);
+    it('a node of 0.16 cannot join, and its client is served', async () => {
+      const released = await loadReleased(releases['0.16']);
       const { endpoints } = await stage.cluster();
       const { id, port, dataDirectory } = await stage.node('node4');
       const older = released.cluster.createLocalNode({
@@ -71,8 +71,8 @@ function untilLogHasAdvice({ logPath }: LocalNode): Promise<void> {
       expect(await client.get('key')).toBe('value');
     });
 
-    it('the client and kv refuse nodes of 0.15 with the upgrade step, and kv status shows their version', async () => {
-      const { nodes, todaysClient } = await startReleasedCluster(stage, await loadReleased(releases['0.15']));
+    it('the client and kv refuse nodes of 0.16 with the upgrade step, and kv status shows their version', async () => {
+      const { nodes, todaysClient } = await startReleasedCluster(stage, await loadReleased(releases['0.16']));
       const kv = (...words: string[]) => runKv(['--endpoints', nodes[0]!.address, ...words]);
 
       await expect(todaysClient.put('key', 'value')).rejects.toMatchObject({
@@ -84,7 +84,7 @@ function untilLogHasAdvice({ logPath }: LocalNode): Promise<void> {
       expect((await kv('doctor')).stdout).toContain('use the kv of the release');
       expect(await kv('status')).toMatchObject({
         exitCode: 0,
-        stdout: expect.stringContaining('0.15.0'),
+        stdout: expect.stringContaining('0.16.0'),
       });
     });
   },

@@ -29,22 +29,12 @@ function hold(number: number): Promise<void> {
 const holding = (): boolean[] => cluster!.nodes.map(({ coordinator }) => !coordinator.heldKeys.isEmpty);
 
 describe('holds', () => {
-  it('are refused beside a member of 0.16, and then delay nobody', async () => {
+  it('begin at the other members if one fails to take the notice', async () => {
     cluster = await startInMemoryCluster(3);
     const { replica } = cluster.services('c');
-    const sound = replica.hold;
-    Object.assign(replica, { hold: () => Promise.reject(new KvError('unimplemented', 'unknown call')) });
-    const refusal = { code: 'invalid-argument', reason: 'unknown-operation' };
-    await expect(hold(1)).rejects.toMatchObject(refusal);
-    await sleep(1);
-    expect(holding()).toEqual([false, false, false]);
-    await expect(hold(2)).rejects.toMatchObject(refusal);
-    expect(cluster.node('a').coordinator.counters().holds).toBe(1);
-
-    Object.assign(replica, { hold: sound });
-    await sleep(5_000);
-    await hold(3);
-    expect(holding()).toEqual([true, true, true]);
+    Object.assign(replica, { hold: () => Promise.reject(new KvError('unavailable', 'the node stops')) });
+    await hold(1);
+    expect(holding()).toEqual([true, true, false]);
   });
 
   it('of clients begin 64 at a time, and leave nothing behind', async () => {

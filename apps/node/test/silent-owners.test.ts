@@ -39,7 +39,7 @@ async function startFilled(optionsOf: (id: string) => Partial<NodeOptions>): Pro
     await cluster.node('f').coordinator.put({ key: Buffer.from(`key${index}`), ...write });
 }
 
-/** Leaves `members.json` as release 0.16 writes it. */
+/** Leaves `members.json` as releases before 0.17 wrote it. */
 function forgetLimits(id: string): void {
   const disk = cluster.disk(id);
   const path = disk.paths().find((each) => each.endsWith('members.json'))!;

@@ -294,9 +294,10 @@ describe('a wave that fails', () => {
   });
 
   test('a command on a key that keeps changing runs alone at last, if the keys cannot be held', async () => {
-    const scene = Object.assign(await stage.scene(), { hasOldNodes: true });
+    const scene = await stage.scene();
     const kv = stage.kv();
     scene.intercept = async (call, proceed) => {
+      if (call.method === 'holdKeys') throw new KvError('timeout', 'no hold', { outcome: 'not-applied' });
       if (isCommit(call)) await kv.increment('hot');
       return proceed();
     };

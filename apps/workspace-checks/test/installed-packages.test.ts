@@ -85,7 +85,7 @@ it('the tarball holds the same files of each package as npm would pack', async (
   }
 }, 600_000);
 
-describe('npm install kv-0.17.0.tgz in an empty folder', () => {
+describe('npm install kv-0.18.0.tgz in an empty folder', () => {
   it('gives the client and the commands, and asks no registry for a package of the project', async () => {
     await runReadmeExample(installation, 'packages/client', cluster);
     expect(await readdir(join(installation.folder, 'node_modules/.bin'))).toEqual(
@@ -107,7 +107,7 @@ describe('npm install kv-0.17.0.tgz in an empty folder', () => {
   });
 });
 
-describe('yarn add kv-0.17.0.tgz in an empty folder', () => {
+describe('yarn add kv-0.18.0.tgz in an empty folder', () => {
   it('gives kv the libraries for certificates and buckets', async () => {
     const application = await emptyApplication();
     cleanUps.push(() => application.remove());

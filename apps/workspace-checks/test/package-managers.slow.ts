@@ -40,7 +40,7 @@ let localCluster: LocalCluster;
 let cluster: { endpoints: string };
 let application: Installation;
 
-const tarball = (name: string): string => join(clone, `${name}-0.17.0.tgz`);
+const tarball = (name: string): string => join(clone, `${name}-0.18.0.tgz`);
 const tool = (name: string): string =>
   join(name === 'pnpm' ? workspace : tools.folder, 'node_modules/.bin', name);
 
@@ -63,8 +63,8 @@ async function pack(): Promise<void> {
     '@kv/client',
     '@kv/storage',
   ]);
-  expect(printed).toBe('kv-client-0.17.0.tgz\nkv-storage-0.17.0.tgz\n');
-  expect(await runIn(clone, 'npm', ['pack', '--silent'])).toBe('kv-0.17.0.tgz\n');
+  expect(printed).toBe('kv-client-0.18.0.tgz\nkv-storage-0.18.0.tgz\n');
+  expect(await runIn(clone, 'npm', ['pack', '--silent'])).toBe('kv-0.18.0.tgz\n');
 }
 
 afterAll(async () => {
@@ -106,7 +106,7 @@ async function expectClusterToWork(): Promise<void> {
       application.run('node_modules/.bin/kv', words, { KV_ENDPOINTS: own.endpoints });
     await kv('put', 'greeting', 'hello');
     expect(await kv('get', 'greeting')).toBe('hello\n');
-    expect(await application.run('node_modules/.bin/kv-node', ['--version'])).toContain('0.17.0');
+    expect(await application.run('node_modules/.bin/kv-node', ['--version'])).toContain('0.18.0');
     await runReadmeExample(application, 'packages/client', own);
   } finally {
     await own.stop();
@@ -123,7 +123,7 @@ it.each(managers)(
   },
 );
 
-describe('kv-0.17.0.tgz', () => {
+describe('kv-0.18.0.tgz', () => {
   it('installs with npm, also from the lock file, and npm ls and npm sbom find no fault', async () => {
     await manage('npm', 'install', tarball('kv'));
     await installAgainFromLockFile('npm');

@@ -245,7 +245,6 @@ it('starts no job during a pause, also on a new worker, and shows that in stats'
     hasDueJobs: false,
     dead: 0,
     workers: [],
-    oldWorkers: 0,
   });
   await queue.pause();
   await queue.add(1, { group: 'a', delayMs: 1e9 });

@@ -39,64 +39,6 @@ async function loaded(id = 'id') {
   return { client, store, other, session, put, send };
 }
 
-/** Refuses the condition "if present" as a node of release 0.16 does, and passes other puts on. */
-function besideOldNodes(send: AnyStore['put']): AnyStore['put'] {
-  return (key, value, options = {}) =>
-    'ifPresent' in options
-      ? Promise.reject(new KvError('invalid-argument', 'unknown condition', { outcome: 'not-applied' }))
-      : send(key, value, options);
-}
-
-describe('a save beside nodes of release 0.16', () => {
-  it('is not lost to touches that come before each of its attempts', async () => {
-    const { store, other, session, put, send } = await loaded();
-    let touches = 0;
-    put.mockImplementation(
-      besideOldNodes(async (...given) => {
-        if ((touches += 1) <= 5) await other.touch('id', session);
-        return send(...given);
-      }),
-    );
-    await store.set('id', session);
-    expect(await other.get('id')).toEqual(data(1));
-  });
-
-  it('ends although another process saves before each of its attempts', async () => {
-    const { store, other, session, put, send } = await loaded();
-    let visits = 10;
-    put.mockImplementation(
-      besideOldNodes((...given) => other.set('id', data((visits += 1))).then(() => send(...given))),
-    );
-    await store.set('id', session);
-    expect(await other.get('id')).toEqual(data(visits));
-  });
-
-  it('does not undo a logout', async () => {
-    const { store, other, session, put, send } = await loaded();
-    put.mockImplementation(besideOldNodes(send));
-    await other.destroy('id');
-    await store.set('id', session);
-    expect(await other.get('id')).toBeUndefined();
-  });
-
-  it('fails, and names touchAfterMs, if the touches never pause', async () => {
-    const stored = await open(':memory:');
-    const store = promised(stored);
-    await store.set('id', data(0));
-    const session = (await store.get('id'))!;
-    const send = stored.put.bind(stored);
-    jest
-      .spyOn(stored as AnyStore, 'put')
-      .mockImplementation(
-        besideOldNodes((...given) =>
-          stored.touch('session:id', { keepTtl: false }).then(() => send(...given)),
-        ),
-      );
-    await expect(store.set('id', session)).rejects.toThrow('touchAfterMs');
-    await stored.close();
-  });
-});
-
 describe("a save of Fastify's, which needs a generation", () => {
   const ofGeneration = (generation: string, visits = 0) => ({
     ...data(visits),
@@ -121,9 +63,8 @@ describe("a save of Fastify's, which needs a generation", () => {
     expect(await other.get(id)).toEqual(data(2));
   });
 
-  it.each([false, true])('is refused after a regeneration (beside 0.16: %p)', async (isOld) => {
-    const { other, put, send, save } = await loadedByFastify();
-    if (isOld) put.mockImplementation(besideOldNodes(send));
+  it('is refused after a regeneration', async () => {
+    const { other, save } = await loadedByFastify();
     await other.set('id', ofGeneration('next'));
     await expect(save('id', 'id', data(1))).rejects.toMatchObject({ code: 'ENOENT' });
     expect(await other.get('id')).toEqual(ofGeneration('next'));
@@ -151,6 +92,29 @@ describe("a save of Fastify's, which needs a generation", () => {
     await save('id', 'id', ofGeneration('next'));
     await expect(save('id', 'id', data(2))).rejects.toMatchObject({ code: 'ENOENT' });
     expect(await get('id')).toEqual(ofGeneration('next'));
+  });
+
+  /** With the encoding `json` a save puts on a version, which each touch changes. */
+  async function saveBesideTouches(touchCount: number) {
+    await using stored = await open(':memory:', { valueEncoding: 'json' });
+    const store = new KvFastifySessionStore(stored);
+    await promisify(store.set.bind(store))('id', data(0));
+    const send = stored.put.bind(stored);
+    let touches = 0;
+    jest.spyOn(stored as AnyStore, 'put').mockImplementation(async (...given) => {
+      if ((touches += 1) <= touchCount) await stored.touch('session:id', { keepTtl: false });
+      return send(...given);
+    });
+    await promisify(store.compareAndSet.bind(store))('id', 'id', data(1));
+    return await promisify(store.get.bind(store))('id');
+  }
+
+  it('with the encoding json is not lost to touches that come before each of its attempts', async () => {
+    expect(await saveBesideTouches(5)).toEqual(data(1));
+  });
+
+  it('with the encoding json fails, and names touchAfterMs, if the touches never pause', async () => {
+    await expect(saveBesideTouches(Infinity)).rejects.toThrow('touchAfterMs');
   });
 
   it('regenerates once if the answer is lost', async () => {

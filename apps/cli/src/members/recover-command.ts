@@ -46,7 +46,10 @@ async function giveUpLost(context: Context): Promise<ExitCode> {
   return exitCode;
 }
 
-/** A node of release 0.16 keeps no time. The clock of this machine cannot stand in, because a fast one would choose a state after the loss. */
+/**
+ * The time is missing if a node that has not heard of the recovery has answered. The clock of this machine cannot stand in, because a fast
+ * one would choose a state after the loss.
+ */
 function importAdviceOf(recoveredAtMs: number | undefined): string {
   const [time, ...notes] =
     recoveredAtMs === undefined

@@ -1,6 +1,6 @@
 /**
  * A plain export marks its first and its last record, so that an import notices when lines are missing. The
- * marks are fields of ordinary records, because release 0.15 ignores unknown fields but refuses other lines.
+ * marks are fields of ordinary records, so that other programs can read every line as a record.
  */
 import type { ExportMarks } from '@kv/cli-core';
 

@@ -16,7 +16,7 @@ export interface JudgedAnswer extends Omit<Judgement, 'verdict'> {
   readonly verdict: 'accepted' | 'outdated' | undefined;
   /** Whether the peer has been admitted since its own start. */
   readonly counts: boolean;
-  /** The memory limit in the peer's heartbeat. A peer of 0.16 tells it only there. */
+  /** The memory limit in the peer's heartbeat. It replaces the remembered limit, even if the peer's log has not grown since a restart. */
   readonly memoryBytesMax?: number | undefined;
 }
 

@@ -1,10 +1,9 @@
 import { describe, expect, it } from '@jest/globals';
-import { KvError } from '@kv/errors';
 import { timestampOf } from '@kv/hlc';
 import { ReplicaUnreachable, type UpdateRequest, type UpdateResult } from '@kv/replication';
 import { createManualClock } from '@kv/testing';
 
-import { refusalLastsMs, StepBatches, type StepBatchesPorts } from './step-batches.js';
+import { StepBatches, type StepBatchesPorts } from './step-batches.js';
 
 const id = { timestamp: timestampOf(1.8e12), node: 1, salt: 0 };
 const result: UpdateResult = { before: { value: undefined, version: id, expiresAtMs: 0 }, after: undefined };
@@ -12,10 +11,9 @@ const result: UpdateResult = { before: { value: undefined, version: id, expiresA
 function createSender(
   answer: (steps: readonly UpdateRequest[]) => ReturnType<StepBatchesPorts['forwardMany']>,
 ) {
-  const clock = createManualClock();
   const calls: string[] = [];
   const batches = new StepBatches({
-    clock,
+    clock: createManualClock(),
     forwardOne: (member, { key }) => {
       calls.push(`${key[0]!} to ${member}`);
       return Promise.resolve(result);
@@ -30,7 +28,7 @@ function createSender(
     const keys = Array.from({ length: count }, (_, index) => Uint8Array.of(index));
     return Promise.all(keys.map((key) => batches.forward(member, { key, update }, 1_000)));
   };
-  return { clock, calls, prepare };
+  return { calls, prepare };
 }
 
 describe('rule *Merged steps*: the steps of a transaction', () => {
@@ -44,19 +42,6 @@ describe('rule *Merged steps*: the steps of a transaction', () => {
     const { calls, prepare } = createSender(() => Promise.resolve([result, result, undefined, result]));
     expect(await prepare(2)).toEqual([result, result, result, result]);
     expect(calls).toEqual(['4 steps to 2', '2 to 2']);
-  });
-
-  it('are forwarded singly to a member of 0.16, which is asked again only after a while', async () => {
-    const refusal = new KvError('unimplemented', 'this node does not know the call', {
-      outcome: 'not-applied',
-    });
-    const { clock, calls, prepare } = createSender(() => Promise.reject(refusal));
-    await prepare(2);
-    await prepare(2);
-    clock.advance(refusalLastsMs);
-    await prepare(2);
-    const singly = ['0 to 2', '1 to 2', '2 to 2', '3 to 2'];
-    expect(calls).toEqual(['4 steps to 2', ...singly, ...singly, '4 steps to 2', ...singly]);
   });
 
   it('are not sent again if their call gets no answer', async () => {

@@ -16,8 +16,7 @@ describe('the increment of a commit', () => {
     ]);
   });
 
-  it.each([{ tombstone: false }, { keepTtl: false }, { value: key }])(
-    'is refused with %j, so that no client sends what a node of 0.16 would misread',
-    (fields) => expect(() => read({ ...marked, ...fields })).toThrow('by goes without a value'),
+  it.each([{ tombstone: false }, { keepTtl: false }, { value: key }])('is refused with %j', (fields) =>
+    expect(() => read({ ...marked, ...fields })).toThrow('by goes without a value'),
   );
 });

@@ -1,11 +1,9 @@
 import { expect, test } from '@jest/globals';
-import { onTombstone } from '@kv/arguments';
-import type { EntryMetadata } from '@kv/client';
 import type { Surroundings } from '@kv/simulator';
 
 import { publishOrderMs } from '../../src/limits.js';
 import type { Client } from '../../src/ports.js';
-import { type OrderOptions, runOrder } from './run-order.js';
+import { runOrder } from './run-order.js';
 import { isLight, seedsOf } from './seeds.js';
 import { startSimulatedGateway } from './simulated-gateway.js';
 
@@ -14,8 +12,7 @@ type Start = typeof startSimulatedGateway;
 test.each(seedsOf(isLight ? '2-3' : '1-6'))(
   'the commands of pipelining connections take effect in their order, each at one instant, with seed %d',
   async (seed) => {
-    const oldNodes = seed % 4 === 2 ? 'sometimes' : undefined;
-    const { violations, acknowledged, calls } = await runOrder(seed, { isHealthy: seed % 3 === 0, oldNodes });
+    const { violations, acknowledged, calls } = await runOrder(seed, { isHealthy: seed % 3 === 0 });
 
     expect(violations).toEqual([]);
     expect(acknowledged).toBeGreaterThan(100);
@@ -29,31 +26,6 @@ function withClient(plant: (client: Client, world: Surroundings) => void): Start
     plant(gateway.client, world);
     return gateway;
   };
-}
-
-function hideTombstones(client: Client): void {
-  for (const method of ['getEntry', 'getMetadata'] as const) {
-    const read = client[method].bind(client);
-    Object.assign(client, {
-      [method]: (key: Uint8Array, options: object) =>
-        read(key, { ...options, [onTombstone]: undefined } as object),
-    });
-  }
-}
-
-/** A polled read passes the same buffer for a key in each round. Its later rounds get the answers of the first. */
-function repeatFirstRound(client: Client): void {
-  hideTombstones(client);
-  const answers = new WeakMap<object, EntryMetadata | undefined>();
-  for (const method of ['getEntry', 'getMetadata'] as const) {
-    const read = client[method].bind(client);
-    Object.assign(client, {
-      async [method](key: Uint8Array, options: object) {
-        if (method === 'getEntry' || !answers.has(key)) answers.set(key, await read(key, options));
-        return answers.get(key);
-      },
-    });
-  }
 }
 
 function readOneByOne(client: Client): void {
@@ -95,7 +67,7 @@ const skipWaitForPublish: Start = (world, ...words) => {
   return startSimulatedGateway({ ...world, sleep }, ...words);
 };
 
-const bugs: [string, RegExp, Start, OrderOptions['oldNodes']?][] = [
+const bugs: [string, RegExp, Start][] = [
   [
     'the waves of a connection overlap',
     /no serial order/,
@@ -103,24 +75,17 @@ const bugs: [string, RegExp, Start, OrderOptions['oldNodes']?][] = [
   ],
   ['an atomic read takes its keys one by one', /no serial order.*(MGET|EXISTS)/, withClient(readOneByOne)],
   ['increments are not part of their commit', /no serial order.*INCR/, withClient(incrementAfterwards)],
-  [
-    'a polled read has no second round',
-    /no serial order.*(MGET|EXISTS)/,
-    withClient(repeatFirstRound),
-    'always',
-  ],
-  ['a polled read ignores tombstones', /no serial order/, withClient(hideTombstones), 'always'],
   ['a commit deletes its keys one by one', /no serial order/, withClient(deleteOneByOne)],
   ['a write does not wait for an earlier PUBLISH', /no serial order.*PUBLISH/, skipWaitForPublish],
 ];
 
-test.each(bugs.map(([name, violation, start, oldNodes]) => ({ name, violation, start, oldNodes })))(
+test.each(bugs.map(([name, violation, start]) => ({ name, violation, start })))(
   'the checks of the order catch a planted bug: $name',
-  async ({ violation, start, oldNodes }) => {
+  async ({ violation, start }) => {
     // Any change of timing decides anew which seeds have the race that a bug needs.
     const violations: string[] = [];
     for (let seed = 1; seed <= 20 && !violations.some((text) => violation.test(text)); seed += 1)
-      violations.push(...(await runOrder(seed, { isHealthy: true, oldNodes, start })).violations);
+      violations.push(...(await runOrder(seed, { isHealthy: true, start })).violations);
 
     expect(violations).toContainEqual(expect.stringMatching(violation));
   },

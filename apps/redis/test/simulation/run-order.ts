@@ -2,7 +2,6 @@
 import { simulate, type Surroundings } from '@kv/simulator';
 
 import type { Client } from '../../src/ports.js';
-import { refusalOfOldNode } from '../old-node.js';
 import { OrderLoad } from './order-load.js';
 import { faultsMs, loseAnswers } from './run-gateways.js';
 import { type SimulatedGateway, startSimulatedGateway } from './simulated-gateway.js';
@@ -10,31 +9,26 @@ import { type SimulatedGateway, startSimulatedGateway } from './simulated-gatewa
 export interface OrderOptions {
   /** Only on a healthy cluster must every command succeed, and DEL be atomic. */
   readonly isHealthy: boolean;
-  /** Makes the calls that release 0.16 lacks fail for the first gateway in some rounds, or for both in all. */
-  readonly oldNodes?: 'sometimes' | 'always' | undefined;
   /** It may start gateways that have a planted bug. */
   readonly start?: typeof startSimulatedGateway;
 }
 
 /** A commit counts only if it has an increment. */
-type NewerCalls = Record<'getAtomic' | 'holdKeys' | 'commit' | 'refused', number>;
+type CallCounts = Record<'getAtomic' | 'commit', number>;
 
 const roundsMax = 20;
 
-export async function runOrder(
-  seed: number,
-  { isHealthy, oldNodes, start = startSimulatedGateway }: OrderOptions,
-) {
+export async function runOrder(seed: number, { isHealthy, start = startSimulatedGateway }: OrderOptions) {
   const scenario = async (world: Surroundings) => {
     const { nowMs, random, sleep } = world;
     const defects: string[] = [];
     const gateways: SimulatedGateway[] = [];
     for (const options of [{}, seed % 2 === 0 ? { waitMsMax: 200_000 } : {}])
       gateways.push(await start(world, options, (error) => defects.push(String(error))));
-    const state = { isOver: false, pauseMsMax: 0, meetsOldNode: false };
-    const calls = { getAtomic: 0, holdKeys: 0, commit: 0, refused: 0 };
-    for (const [index, { client }] of gateways.entries()) {
-      watchNewerCalls(client, calls, () => oldNodes === 'always' || (index === 0 && state.meetsOldNode));
+    const state = { isOver: false, pauseMsMax: 0 };
+    const calls = { getAtomic: 0, commit: 0 };
+    for (const { client } of gateways) {
+      countCalls(client, calls);
       loseAnswers(client, () => !isHealthy && random.below(50) === 0);
       delayCalls(client, world, () => (random.below(3) === 0 ? 2 * state.pauseMsMax * random.float() : 0));
     }
@@ -48,7 +42,6 @@ export async function runOrder(
     for (let round = 0; round < roundsMax && nowMs() < faultsMs && load.violations.length === 0; round += 1) {
       if (!isHealthy) await sleep(random.below(5_000));
       state.pauseMsMax = random.pick([5, 20, 80]);
-      state.meetsOldNode = oldNodes === 'sometimes' && random.below(4) === 0;
       await load.playRound(state.pauseMsMax, { isHealthy });
     }
 
@@ -59,19 +52,16 @@ export async function runOrder(
   return (await simulate({ seed, nodes: seed % 5 === 0 ? 5 : 3, faults: !isHealthy, scenario })).result;
 }
 
-/** Counts the calls that release 0.16 lacks, and refuses them as its nodes do while `isOld` says so. */
-function watchNewerCalls(client: Client, counts: NewerCalls, isOld: () => boolean): void {
-  for (const method of ['getAtomic', 'holdKeys', 'commit'] as const) {
-    const call = client[method].bind(client) as (...words: unknown[]) => Promise<unknown>;
-    Object.assign(client, {
-      [method](...words: unknown[]) {
-        const refusal = refusalOfOldNode(method, words);
-        if (refusal === undefined) return call(...words);
-        counts[isOld() ? 'refused' : method] += 1;
-        return isOld() ? Promise.reject(refusal) : call(...words);
-      },
-    });
-  }
+function countCalls(client: Client, counts: CallCounts): void {
+  const [getAtomic, commit] = [client.getAtomic.bind(client), client.commit.bind(client)];
+  client.getAtomic = (keys, options) => {
+    counts.getAtomic += 1;
+    return getAtomic(keys, options);
+  };
+  client.commit = (request, options) => {
+    if ([...(request.writes ?? [])].some(({ type }) => type === 'increment')) counts.commit += 1;
+    return commit(request, options);
+  };
 }
 
 /**

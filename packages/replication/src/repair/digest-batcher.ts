@@ -11,7 +11,7 @@ export type DigestAnswer =
   | {
       readonly digest: PartitionDigest;
       readonly facts: ReplyFacts;
-      /** The data directory from which the digest comes. A member of 0.16 does not tell it. */
+      /** The data directory from which the digest comes. */
       readonly directory?: Directory | undefined;
     }
   | undefined;

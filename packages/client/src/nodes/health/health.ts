@@ -48,8 +48,8 @@ export async function healthOf(
   const [status, cluster] = await (mayBeProxy
     ? askTogether([askStatus, askCluster], call, { connection, timers })
     : Promise.all([askStatus(call), askCluster(call)]));
-  if (/^0\.([1-9]|1[0-5])\./.test(status.version)) {
-    const message = `${status.id} runs release ${status.version}: upgrade all nodes to 0.16 first`;
+  if (/^0\.([1-9]|1[0-6])\./.test(status.version)) {
+    const message = `${status.id} runs release ${status.version}: upgrade all nodes to 0.17 first`;
     throw new KvError('unimplemented', message, { outcome: 'not-applied', reason: 'release-too-old' });
   }
   const { serving: isServing, keys, serverTime, toldAtMs } = status;
