@@ -5,7 +5,7 @@ import { range } from './in-flight.js';
 
 const counterCount = 12;
 
-/** Each client adds to every counter by `tx.increment`, alone and with a marker. All of it must succeed, whatever release the nodes have. */
+/** Each client adds to every counter by `tx.increment`, alone and with a marker. */
 export async function depositByIncrements(clients: readonly KvClient[], prefix: string): Promise<void> {
   const client = clients[0]!;
   const counters = range(counterCount).map((index) => `${prefix}/counter/${index}`);
@@ -29,20 +29,15 @@ export async function depositByIncrements(clients: readonly KvClient[], prefix: 
   }
 }
 
-/** Sends commits with an increment, and returns how many were refused. Each must have all its effects or none. */
-export async function countRefusedIncrements(client: KvClient, prefix: string): Promise<number> {
-  const refusals = range(counterCount).map(async (index) => {
+/** Sends commits with an increment while their keys are held, and reads their effects at one instant. */
+export async function commitIncrements(client: KvClient, prefix: string): Promise<void> {
+  const commits = range(counterCount).map(async (index) => {
     const [key, other] = [`${prefix}/${index}`, `${prefix}/${index}/other`];
     await client.put(key, '1');
+    using _hold = await client.holdKeys([key, other]);
     const writes = [{ type: 'put', key: other, value: 'new' } as const, { type: 'increment', key } as const];
-    const error = await client.commit({ writes }).then(
-      ({ applied }) => expect(applied).toBe(true),
-      (thrown: unknown) => thrown,
-    );
-    expect(await client.getMany([key, other])).toEqual(error === undefined ? ['2', 'new'] : ['1', undefined]);
-    const refusal = { code: 'unimplemented', reason: 'increments-unsupported', outcome: 'not-applied', key };
-    if (error !== undefined) expect(error).toMatchObject(refusal);
-    return error !== undefined;
+    expect(await client.commit({ writes })).toMatchObject({ applied: true });
+    expect(await client.getAtomic([key, other])).toMatchObject([{ value: '2' }, { value: 'new' }]);
   });
-  return (await Promise.all(refusals)).filter(Boolean).length;
+  await Promise.all(commits);
 }

@@ -1,68 +1,189 @@
-/** Today's job queue beside producers and workers of release 0.16. */
-import { runInThisContext } from 'node:vm';
-
-import { expect, it } from '@jest/globals';
+/** Today's job queue beside the producers and workers of the last release, and on the keys that each release has stored. */
+import { describe, expect, it, jest } from '@jest/globals';
 import { Queue } from '@kv/queue';
+import { open } from '@kv/storage';
 
-import { isInHistory, loadReleased, releases } from './released.js';
-import { createStage } from './stage.js';
+import { eventually } from './eventually.js';
+import { range } from './in-flight.js';
+import {
+  isInHistory,
+  lastRelease,
+  loadReleased,
+  type Released,
+  releases,
+  releasesSince,
+} from './released.js';
+import { ampleMs, createStage } from './stage.js';
+
+// The first run builds the release.
+jest.setTimeout(600_000);
 
 const stage = createStage();
+const dayMs = 86_400_000;
+const yearly = { cron: '0 0 1 1 *' };
+const ignore = (): void => undefined;
 
-/** Jest gives a test a copy of `process`, which gets no warnings. */
-const runtime = runInThisContext('process') as NodeJS.Process;
+type Mails = Queue<string, string, string>;
+type ReleasedQueue = Awaited<ReturnType<Released['loadQueue']>>;
 
-async function until(isReached: () => unknown) {
-  while (!(await isReached())) await new Promise((resolve) => setTimeout(resolve, 20));
+/** Lets the release's queue write to the release's embedded store, and returns today's queue on that directory. */
+async function reopened(commit: string, write: (queue: Mails, ofRelease: ReleasedQueue) => Promise<void>) {
+  const released = await loadReleased(commit);
+  const ofRelease = await released.loadQueue();
+  const directory = await stage.directory();
+  const before = await released.storage.open(directory);
+  try {
+    await write(new ofRelease.Queue(before, 'mail'), ofRelease);
+  } finally {
+    await before.close();
+  }
+  const store = await open(directory);
+  stage.atEnd(() => store.close());
+  return new Queue<string, string, string>(store, 'mail');
 }
 
-(isInHistory(releases['0.16']) ? it : it.skip)(
-  'runs the jobs of 0.16, keeps groups from its workers, and warns of what they ignore (needs the git history)',
-  async () => {
-    const released = await loadReleased(releases['0.16']);
-    const { Queue: OldQueue } = await released.loadQueue();
-    const { endpoints } = await stage.cluster({ nodes: 1 });
-    await using oldClient = new released.client.KvClient(endpoints);
-    const [old, queue] = [
-      new OldQueue<string>(oldClient, 'mail'),
-      new Queue<string>(stage.client(endpoints), 'mail'),
-    ];
-    const warnings: string[] = [];
-    const onWarning = ({ message, code }: Error & { code?: string }) => {
-      if (code === 'KV_QUEUE_OLD_WORKER') warnings.push(message);
-    };
-    runtime.on('warning', onWarning);
-    const runs = { old: [] as string[], new: [] as string[] };
+/** Runs one job at a time until this many have run, and returns their data. */
+async function drain(queue: Mails, count: number): Promise<string[]> {
+  const runs: string[] = [];
+  const worker = queue.work((data) => {
+    runs.push(data);
+    return `sent ${data}`;
+  });
+  await eventually(`${count} jobs have run`, () => runs.length >= count).finally(() => worker.close());
+  return runs;
+}
 
-    const oldWorker = old.work((data) => runs.old.push(data));
-    await until(async () => (await queue.stats()).oldWorkers === 1);
-    await queue.add('grouped', { group: 'a', id: 'grouped' });
-    await queue.add('urgent', { priority: 1 });
-    await queue.pause();
-    await queue.add('plain', { id: 'plain', keepResultMs: 60_000 });
-    await until(async () => (await queue.get('plain')) === undefined);
-    expect(await old.add('again', { id: 'grouped' })).toBe(false);
+/** Adds a job that fails, and waits until it is dead. */
+async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise<void> {
+  await queue.add('bounced', options);
+  await using _worker = queue.work(() => Promise.reject(new Error('no such address')), {
+    attempts: 1,
+    onError: ignore,
+  });
+  await eventually('the job is dead', async () => (await Array.fromAsync(queue.dead())).length > 0);
+}
 
-    await using worker = queue.work((data) => runs.new.push(data), { rate: { max: 100, perMs: 1_000 } });
-    await until(() => warnings.length === 3);
-    runtime.off('warning', onWarning);
-    expect(warnings.map((message) => /ignores (\w+)/.exec(message)?.[1]).sort()).toEqual([
-      'keepResultMs',
-      'pause',
-      'rate',
-    ]);
-    expect(await old.counts()).toMatchObject({ workers: 2 });
-    await oldWorker.close();
-    expect(runs).toEqual({ old: ['plain'], new: [] });
+(isInHistory(lastRelease) ? describe : describe.skip)(
+  'a queue that the last release shares (needs the git history)',
+  () => {
+    async function sharedQueues(): Promise<Record<'released' | 'today', Mails>> {
+      const { client, loadQueue } = await loadReleased(lastRelease);
+      const { endpoints } = await stage.cluster({ nodes: 1 });
+      const releasedClient = new client.KvClient([...endpoints], { timeoutMs: ampleMs });
+      stage.atEnd(() => releasedClient.close());
+      return {
+        released: new (await loadQueue()).Queue(releasedClient, 'mail'),
+        today: new Queue(stage.client(endpoints), 'mail'),
+      };
+    }
 
-    await old.add('of 0.16', { id: 'old', keepIdMs: 60_000 });
-    await old.repeat('yearly', { cron: '0 0 1 1 *' }, 'later');
-    await queue.resume();
-    await until(async () => runs.new.length === 3 && (await queue.get('old'))?.state === 'done');
-    await worker.close();
-    expect([runs.new[0], runs.new.toSorted()]).toEqual(['urgent', ['grouped', 'of 0.16', 'urgent']]);
-    expect(await old.add('again', { id: 'old' })).toBe(false);
-    expect(await Array.fromAsync(queue.schedules())).toMatchObject([{ id: 'yearly', data: 'later' }]);
+    it.each([
+      ['today', 'released'],
+      ['released', 'today'],
+    ] as const)(
+      'takes pauses, priorities and cancellations from a producer of %s to a worker of %s, and results back',
+      async (producing, working) => {
+        const { [producing]: producer, [working]: consumer } = await sharedQueues();
+        const runs: string[] = [];
+        await producer.pause();
+        await producer.add('grouped', { id: 'grouped', group: 'a', keepResultMs: dayMs });
+        await producer.add('urgent', { priority: 1 });
+        await using _worker = consumer.work(
+          async (data, { signal }) => {
+            runs.push(data);
+            if (data === 'endless') await new Promise((resolve) => signal.addEventListener('abort', resolve));
+            return `sent ${data}`;
+          },
+          { onError: ignore },
+        );
+        await eventually('the worker is known', async () => (await producer.stats()).workers.length === 1);
+        expect(runs).toEqual([]);
+        expect(await consumer.add('again', { id: 'grouped' })).toBe(false);
+
+        await producer.resume();
+        expect(await producer.result('grouped')).toBe('sent grouped');
+        await producer.add('endless', { id: 'endless' });
+        await eventually('the endless job runs', () => runs.includes('endless'));
+        await producer.add('last', { id: 'last', keepResultMs: dayMs });
+        await producer.cancel('endless');
+
+        expect(await producer.result('last')).toBe('sent last');
+        expect(runs).toEqual(['urgent', 'grouped', 'endless', 'last']);
+      },
+    );
+
+    it("keeps a group's order on workers of both releases", async () => {
+      const { released, today } = await sharedQueues();
+      const jobs = range(20).map(String);
+      const runs: string[] = [];
+      const options = { concurrency: 4, groupConcurrency: 1 };
+      const send = async (data: string): Promise<string> => {
+        runs.push(`begin ${data}`);
+        await today.stats();
+        runs.push(`end ${data}`);
+        return data;
+      };
+      await using _released = released.work(send, options);
+      await using _today = today.work(send, options);
+      await eventually('both workers are known', async () => (await today.stats()).workers.length === 2);
+
+      for (const data of jobs) await today.add(data, { group: 'a' });
+
+      await eventually('all jobs have run', () => runs.length >= 2 * jobs.length);
+      expect(runs).toEqual(jobs.flatMap((data) => [`begin ${data}`, `end ${data}`]));
+    });
   },
-  300_000,
 );
+
+(isInHistory(releases['0.16']) ? describe : describe.skip)('a stored queue (needs the git history)', () => {
+  it.each(releasesSince('0.16'))(
+    'of release $version keeps its jobs, ids, schedules and dead jobs',
+    async ({ commit }) => {
+      const queue = await reopened(commit, async (before) => {
+        await bury(before, { id: 'bounced' });
+        await before.add('plain', { id: 'plain', keepIdMs: dayMs });
+        await before.add('tomorrow', { id: 'tomorrow', delayMs: dayMs });
+        await before.repeat('yearly', yearly, 'greeting');
+      });
+
+      expect(await drain(queue, 1)).toEqual(['plain']);
+      expect(await queue.add('again', { id: 'plain' })).toBe(false);
+      expect(await queue.get('tomorrow')).toMatchObject({ state: 'delayed' });
+      expect(await Array.fromAsync(queue.schedules())).toMatchObject([{ id: 'yearly', data: 'greeting' }]);
+      expect(await Array.fromAsync(queue.dead())).toMatchObject([
+        { id: 'bounced', data: 'bounced', error: expect.stringContaining('no such address') },
+      ]);
+    },
+  );
+
+  it.each(releasesSince('0.17'))(
+    'of release $version keeps its groups, priorities, results, pause and rate limit',
+    async ({ commit }) => {
+      const queue = await reopened(commit, async (before, { RateLimitError }) => {
+        await before.add('early', { id: 'early', group: 'a', keepResultMs: dayMs });
+        await drain(before, 1);
+        await bury(before, { id: 'bounced', group: 'b', priority: -1, keepResultMs: dayMs });
+        await before.add('grouped', { id: 'grouped', group: 'a', keepResultMs: dayMs });
+        await using _worker = before.work(() => Promise.reject(new RateLimitError(dayMs)));
+        await eventually('the queue waits', async () => (await before.stats()).rateLimitedMs > 0);
+        await before.pause();
+        await before.add('urgent', { priority: 1 });
+        await before.repeat('yearly', yearly, 'greeting', { group: 'c', priority: 2 });
+      });
+
+      const { isPaused, rateLimitedMs } = await queue.stats();
+      expect([isPaused, rateLimitedMs > dayMs / 2]).toEqual([true, true]);
+      expect(await queue.result('early')).toBe('sent early');
+      await expect(queue.result('bounced')).rejects.toMatchObject({ reason: 'dead' });
+      expect(await queue.add('again', { id: 'grouped' })).toBe(false);
+      expect(await Array.fromAsync(queue.schedules())).toMatchObject([{ group: 'c', priority: 2 }]);
+      const dead = await Array.fromAsync(queue.dead());
+      expect(dead).toMatchObject([{ id: 'bounced', group: 'b', priority: -1 }]);
+
+      await queue.retryDead(dead[0]!.key);
+      await queue.resume();
+      expect(await drain(queue, 3)).toEqual(['urgent', 'grouped', 'bounced']);
+      expect(await queue.result('grouped')).toBe('sent grouped');
+    },
+  );
+});

@@ -2,12 +2,10 @@ import { promisify } from 'node:util';
 
 import { beforeAll, describe, expect, it, jest } from '@jest/globals';
 import type { KvClient } from '@kv/client';
-import { isKvError } from '@kv/errors';
 import { KvFastifySessionStore } from '@kv/session/fastify';
 
 import { createLocalNode } from '../src/index.js';
-import { countRefusedIncrements, depositByIncrements } from './depositing.js';
-import { range } from './in-flight.js';
+import { commitIncrements, depositByIncrements } from './depositing.js';
 import { isInHistory, lastRelease, loadReleased } from './released.js';
 import { startReleasedCluster, untilServing } from './rolling-upgrade.js';
 import { createStage } from './stage.js';
@@ -38,24 +36,18 @@ jest.setTimeout(600_000);
       clients = nodes.map(({ address }) => stage.client([address], { routing: false }));
     });
 
-    it('a put with ifPresent creates no key, also through a new node that forwards it', async () => {
-      const keys = range(10).map((index) => `absent/${index}`);
-      const outcomesOf = (client: KvClient) =>
-        Promise.all(
-          keys.map((key) =>
-            client.put(key, 'v', { ifPresent: true }).then(
-              ({ applied }) => applied,
-              (error: unknown) =>
-                isKvError(error) && error.code === 'invalid-argument' ? error.outcome : error,
-            ),
-          ),
-        );
-      for (const client of clients) expect(await outcomesOf(client)).toContain('not-applied');
-      expect(await clients[0]!.getMany(keys)).toEqual(keys.map(() => undefined));
+    it('a put with ifPresent replaces a value and creates no key, through each node', async () => {
+      for (const [index, client] of clients.entries()) {
+        const [present, absent] = [`present/${index}`, `absent/${index}`];
+        await client.put(present, 'old');
+        expect(await client.put(present, 'new', { ifPresent: true })).toMatchObject({ applied: true });
+        expect(await client.put(absent, 'new', { ifPresent: true })).toMatchObject({ applied: false });
+        expect(await client.getMany([present, absent])).toEqual(['new', undefined]);
+      }
     });
 
-    it('the old primary refuses increments that a new node forwards, and transactions read the counters instead', async () => {
-      expect(await countRefusedIncrements(clients[1]!, 'refused')).toBe(12);
+    it('increments, holds and atomic reads work through each node', async () => {
+      for (const [index, client] of clients.entries()) await commitIncrements(client, `increments/${index}`);
       await depositByIncrements(clients, 'deposits');
     });
 
