@@ -34,9 +34,10 @@ export async function commitIncrements(client: KvClient, prefix: string): Promis
   const commits = range(counterCount).map(async (index) => {
     const [key, other] = [`${prefix}/${index}`, `${prefix}/${index}/other`];
     await client.put(key, '1');
-    using _hold = await client.holdKeys([key, other]);
+    const hold = await client.holdKeys([key, other]);
     const writes = [{ type: 'put', key: other, value: 'new' } as const, { type: 'increment', key } as const];
     expect(await client.commit({ writes })).toMatchObject({ applied: true });
+    hold.release();
     expect(await client.getAtomic([key, other])).toMatchObject([{ value: '2' }, { value: 'new' }]);
   });
   await Promise.all(commits);

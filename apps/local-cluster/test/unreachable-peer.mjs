@@ -43,7 +43,6 @@ const nodes = endpoints.map((endpoint, index) => {
     `--tls-ca=${path('ca.crt')}`,
   ];
   const log = openSync(path(`node${index}.log`), 'a');
-  // The last release has no such flag, and ignores the variable.
   const env = { ...process.env, KV_OPEN_ACCESS: 'true' };
   return spawn(main[0], [...main.slice(1), ...flags], { env, stdio: ['ignore', log, log] });
 });

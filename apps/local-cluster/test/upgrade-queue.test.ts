@@ -56,11 +56,12 @@ async function drain(queue: Mails, count: number): Promise<string[]> {
 /** Adds a job that fails, and waits until it is dead. */
 async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise<void> {
   await queue.add('bounced', options);
-  await using _worker = queue.work(() => Promise.reject(new Error('no such address')), {
+  const worker = queue.work(() => Promise.reject(new Error('no such address')), {
     attempts: 1,
     onError: ignore,
   });
   await eventually('the job is dead', async () => (await Array.fromAsync(queue.dead())).length > 0);
+  await worker.close();
 }
 
 (isInHistory(lastRelease) ? describe : describe.skip)(
@@ -88,7 +89,7 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
         await producer.pause();
         await producer.add('grouped', { id: 'grouped', group: 'a', keepResultMs: dayMs });
         await producer.add('urgent', { priority: 1 });
-        await using _worker = consumer.work(
+        const worker = consumer.work(
           async (data, { signal }) => {
             runs.push(data);
             if (data === 'endless') await new Promise((resolve) => signal.addEventListener('abort', resolve));
@@ -96,6 +97,7 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
           },
           { onError: ignore },
         );
+        stage.atEnd(() => worker.close({ timeoutMs: 1_000 }));
         await eventually('the worker is known', async () => (await producer.stats()).workers.length === 1);
         expect(runs).toEqual([]);
         expect(await consumer.add('again', { id: 'grouped' })).toBe(false);
@@ -123,8 +125,8 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
         runs.push(`end ${data}`);
         return data;
       };
-      await using _released = released.work(send, options);
-      await using _today = today.work(send, options);
+      for (const worker of [released.work(send, options), today.work(send, options)])
+        stage.atEnd(() => worker.close());
       await eventually('both workers are known', async () => (await today.stats()).workers.length === 2);
 
       for (const data of jobs) await today.add(data, { group: 'a' });
@@ -164,8 +166,9 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
         await drain(before, 1);
         await bury(before, { id: 'bounced', group: 'b', priority: -1, keepResultMs: dayMs });
         await before.add('grouped', { id: 'grouped', group: 'a', keepResultMs: dayMs });
-        await using _worker = before.work(() => Promise.reject(new RateLimitError(dayMs)));
+        const worker = before.work(() => Promise.reject(new RateLimitError(dayMs)));
         await eventually('the queue waits', async () => (await before.stats()).rateLimitedMs > 0);
+        await worker.close();
         await before.pause();
         await before.add('urgent', { priority: 1 });
         await before.repeat('yearly', yearly, 'greeting', { group: 'c', priority: 2 });

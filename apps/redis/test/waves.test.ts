@@ -6,6 +6,7 @@ import {
   conflictsBeforeHold,
   joinedKeysMax,
   publishOrderMs,
+  waveConflictsMax,
   waveKeysMax,
   waveValueBytesMax,
 } from '../src/limits.js';
@@ -302,10 +303,12 @@ describe('a wave that fails', () => {
       return proceed();
     };
 
-    const replies = await (await scene.connect()).pipeline('INCR a', 'INCR hot', 'INCR b');
+    const replies = await (await scene.connect()).pipeline(...appends('a', 'hot', 'b'));
 
-    expect(replies).toEqual([':1', `:${(await kv.get('hot'))!}`, ':1']);
-    expect(scene.calls.filter(({ key }) => key === 'hot').at(-1)!.method).toBe('increment');
+    expect(replies).toEqual([':1', ':3', ':1']);
+    expect(await kv.get('hot')).toBe(`${waveConflictsMax}1`);
+    expect(methodsOf(scene)).toContain('holdKeys');
+    expect(scene.calls.filter(({ key }) => key === 'hot').at(-1)!.method).toBe('put');
   });
 });
 
