@@ -6,6 +6,7 @@ import {
   conflictsBeforeHold,
   joinedKeysMax,
   publishOrderMs,
+  waveConflictsMax,
   waveKeysMax,
   waveValueBytesMax,
 } from '../src/limits.js';
@@ -294,17 +295,20 @@ describe('a wave that fails', () => {
   });
 
   test('a command on a key that keeps changing runs alone at last, if the keys cannot be held', async () => {
-    const scene = Object.assign(await stage.scene(), { hasOldNodes: true });
+    const scene = await stage.scene();
     const kv = stage.kv();
     scene.intercept = async (call, proceed) => {
+      if (call.method === 'holdKeys') throw new KvError('timeout', 'no hold', { outcome: 'not-applied' });
       if (isCommit(call)) await kv.increment('hot');
       return proceed();
     };
 
-    const replies = await (await scene.connect()).pipeline('INCR a', 'INCR hot', 'INCR b');
+    const replies = await (await scene.connect()).pipeline(...appends('a', 'hot', 'b'));
 
-    expect(replies).toEqual([':1', `:${(await kv.get('hot'))!}`, ':1']);
-    expect(scene.calls.filter(({ key }) => key === 'hot').at(-1)!.method).toBe('increment');
+    expect(replies).toEqual([':1', ':3', ':1']);
+    expect(await kv.get('hot')).toBe(`${waveConflictsMax}1`);
+    expect(methodsOf(scene)).toContain('holdKeys');
+    expect(scene.calls.filter(({ key }) => key === 'hot').at(-1)!.method).toBe('put');
   });
 });
 
