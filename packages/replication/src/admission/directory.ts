@@ -1,3 +1,5 @@
+import { lacksSynced, newerSyncedLog, type SyncedLog } from './synced-log.js';
+
 /** One data directory of a member, as it shows itself and as its peers remember it (rule *Incarnations*). */
 export interface Directory {
   readonly member: number;
@@ -17,6 +19,8 @@ export interface Directory {
    * remembers.
    */
   readonly openedSequence: number;
+  /** How far the log is synced. A member of 0.17 neither shows this nor passes it on. */
+  readonly synced?: SyncedLog | undefined;
   /** Is true if the member has been admitted, with this directory or an earlier one (rule *Lost copies*). */
   readonly hasServed?: boolean | undefined;
   /** The member's memory limit, which still counts while it is away (rule *Eviction*). A member of 0.16 tells it only in its heartbeat. */
@@ -26,9 +30,16 @@ export interface Directory {
 /**
  * Whether a member may go on with its directory. The directory is `outdated` if the peers remember a newer incarnation (an
  * old disk was put back), another directory (the disk was wiped), or a longer log than it was opened with (a copy was
- * restored).
+ * restored). After a crash, which begins an incarnation, only the synced part of that log counts.
  */
 export type DirectoryVerdict = 'accepted' | 'outdated';
+
+/** The marks that a directory had when this process opened it. */
+export interface MarksAtOpening {
+  readonly wasAllSuspect: boolean;
+  /** Damage that shortens a log marks every partition as damaged. */
+  readonly wasAllDamaged: boolean;
+}
 
 /**
  * Judges the directory that a member shows against what this peer remembers of it.
@@ -39,7 +50,9 @@ export type DirectoryVerdict = 'accepted' | 'outdated';
  * the two.
  */
 export function judgeDirectory(shown: Directory, remembered: Directory | undefined): DirectoryVerdict {
-  if (remembered === undefined || shown.incarnation > remembered.incarnation) return 'accepted';
+  if (remembered === undefined) return 'accepted';
+  if (hasLostSynced(shown, remembered)) return 'outdated';
+  if (shown.incarnation > remembered.incarnation) return 'accepted';
   if (shown.incarnation < remembered.incarnation) return 'outdated';
   if (remembered.id === '') return 'accepted';
   if (shown.id !== remembered.id) return 'outdated';
@@ -52,19 +65,29 @@ export function judgeDirectory(shown: Directory, remembered: Directory | undefin
 
 /**
  * Returns whether a directory that a peer has judged outdated is an old copy, which counts as a lost disk (rule *Lost copies*).
- * Two other causes have the same verdict. The peers may have left the member out. Or a crash has shortened the log while all
- * partitions were suspect already, which begins no incarnation.
- *
- * @param wasAllSuspect whether every partition was suspect when this process opened the directory
+ * Two other causes have the same verdict. The peers may have left the member out. Or a crash or damage has shortened the log
+ * while all partitions were suspect already, which begins no incarnation.
  */
 export function isOldCopy(
   own: Directory,
   remembered: Directory | undefined,
-  { wasAllSuspect }: { readonly wasAllSuspect: boolean },
+  { wasAllSuspect, wasAllDamaged }: MarksAtOpening,
 ): boolean {
-  if (remembered === undefined || isLeftOut(remembered)) return false;
-  const hasOnlyShorterLog = remembered.incarnation === own.incarnation && remembered.id === own.id;
+  if (remembered === undefined) return false;
+  if (hasLostSynced(own, remembered) && !wasAllDamaged) return true;
+  if (isLeftOut(remembered)) return false;
+  const hasOnlyShorterLog = remembered.incarnation <= own.incarnation && mayBeSame(own, remembered);
   return !(hasOnlyShorterLog && wasAllSuspect);
+}
+
+/** Rule *Synced length*. */
+function hasLostSynced(shown: Directory, remembered: Directory): boolean {
+  if (shown.synced === undefined || remembered.synced === undefined) return false;
+  return mayBeSame(shown, remembered) && lacksSynced(shown.synced, shown.openedSequence, remembered.synced);
+}
+
+function mayBeSame(one: Directory, other: Directory): boolean {
+  return one.id === other.id || one.id === '' || other.id === '';
 }
 
 /** Rule *Absent owners*. The first release began even incarnations too, but for those the id of a directory is remembered. */
@@ -76,7 +99,7 @@ export function isLeftOut(remembered: Directory | undefined): boolean {
  * Merges two reports of a member's directory, in whatever order they came. Returns `known` itself if `told` adds nothing.
  */
 export function newerDirectory(known: Directory, told: Directory): Directory {
-  const newer = newerReport(known, told);
+  const newer = withSyncedLog(newerReport(known, told), known, told);
   // These two are facts of the member, so they outlast a report that lacks them.
   const hasServed = known.hasServed === true || told.hasServed === true || newer.hasServed;
   const memoryBytesMax = newer.memoryBytesMax ?? known.memoryBytesMax ?? told.memoryBytesMax;
@@ -92,6 +115,14 @@ function newerReport(known: Directory, told: Directory): Directory {
   const { openingId } = longer;
   const openedSequence = Math.max(lengthAtOthers(known, openingId), lengthAtOthers(told, openingId));
   return openedSequence === longer.openedSequence ? longer : { ...longer, openedSequence };
+}
+
+/** The synced length outlasts newer incarnations, or a peer that has accepted an old copy would make the others forget it. */
+function withSyncedLog(newer: Directory, known: Directory, told: Directory): Directory {
+  if (!mayBeSame(known, told)) return newer;
+  const synced =
+    known.synced && told.synced ? newerSyncedLog(known.synced, told.synced) : (known.synced ?? told.synced);
+  return synced === newer.synced ? newer : { ...newer, synced };
 }
 
 /** Returns the longest log that is known to come from another opening. An opening with the id 0 may be this very one. */
@@ -112,6 +143,6 @@ export function withoutLength(directory: Directory): Directory {
  * for a loss. The member can tell, because its log is at least as long as they remember.
  */
 export function isMistaken(remembered: Directory | undefined, own: Directory): boolean {
-  if (remembered?.openingId !== 0 || remembered.id !== own.id) return false;
+  if (remembered?.openingId !== 0 || remembered.id !== own.id || hasLostSynced(own, remembered)) return false;
   return remembered.incarnation === own.incarnation && remembered.logSequence <= own.logSequence;
 }

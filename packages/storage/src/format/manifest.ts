@@ -43,6 +43,8 @@ export interface Manifest extends PurgeFloors, Features {
   readonly newestTimestamp: Timestamp;
   /** The incarnation is 1 for a new directory, and the next odd number after each loss. */
   readonly incarnation: number;
+  /** The latest incarnations that only crashes have begun. It is ignored unless it ends at `incarnation`. */
+  readonly crashes?: Crashes | undefined;
   /** Partitions that may have lost acknowledged records. */
   readonly suspect: readonly number[];
   /** The suspect partitions whose files were damaged or missing. Releases before 0.12 leave this list as it is. */
@@ -71,6 +73,12 @@ export interface PurgeFloors {
   readonly purgeFloor?: Timestamp | undefined;
   /** Holds a time for each partition. What was deleted, or had expired, before that time is gone. */
   readonly purgedBelow?: readonly Timestamp[] | undefined;
+}
+
+/** Crashes of the machine, and no other loss, have led from one incarnation to another. */
+export interface Crashes {
+  readonly from: number;
+  readonly to: number;
 }
 
 export interface ClosedLog {
@@ -181,6 +189,14 @@ function formatVersionOf({ updates, transactions, largeValues }: Manifest): numb
   if (largeValues === true) return formatVersions.withLargeValues;
   if (transactions === true) return formatVersions.withTransactions;
   return updates === true ? formatVersions.withUpdates : formatVersions.plain;
+}
+
+/**
+ * Returns the oldest incarnation whose synced batches the log must still have (protocol rule *Synced length*).
+ * Any other loss leaves `crashes` behind, even under release 0.17, which keeps that field without understanding it.
+ */
+export function syncedSinceIncarnation({ incarnation, crashes }: Manifest): number {
+  return crashes?.to === incarnation ? crashes.from : incarnation;
 }
 
 /** Returns whether recovery needs this file. */
@@ -300,6 +316,7 @@ function isManifest(value: unknown): value is Manifest {
     [manifest.snapshot, manifest.logFirst, manifest.logLast, manifest.batchFirst].every(isCount) &&
     isCount(manifest.incarnation) &&
     manifest.incarnation >= 1 &&
+    (manifest.crashes === undefined || isCrashes(manifest.crashes)) &&
     [manifest.ceiling, manifest.newestTimestamp, purgeFloor].every(isTime) &&
     Array.isArray(purgedBelow) &&
     purgedBelow.every(isTime) &&
@@ -326,6 +343,12 @@ function isRun(value: unknown): value is Run {
   return (
     (durability === 'always' || durability === 'interval' || durability === 'os') && typeof boot === 'string'
   );
+}
+
+function isCrashes(value: unknown): value is Crashes {
+  if (typeof value !== 'object' || value === null) return false;
+  const { from, to } = value as { readonly [Name in keyof Crashes]?: unknown };
+  return isCount(from) && isCount(to) && from <= to;
 }
 
 function isClosedLog(value: unknown): value is ClosedLog {

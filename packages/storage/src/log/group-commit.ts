@@ -97,6 +97,10 @@ export class GroupCommitLog implements WriteAheadLog {
     return this.#sequence;
   }
 
+  get syncedSequence(): number {
+    return this.#files.syncedThrough;
+  }
+
   get ceiling(): Timestamp {
     return this.#progress.ceiling.durable;
   }

@@ -58,6 +58,8 @@ export class LogFiles {
   /** The newest batch of the files before the current one. */
   #lastBatch: number;
   #continuesAfter: number;
+  /** The newest synced batch of the files that this run has ended. */
+  #syncedInEnded = 0;
   #syncs = 0;
   #bytesWritten = 0;
 
@@ -79,6 +81,11 @@ export class LogFiles {
   /** The sequence of the newest batch that was written completely. */
   get lastBatch(): number {
     return this.#current === undefined ? this.#lastBatch : this.#current.nextBatch - 1;
+  }
+
+  /** The newest batch that this run has synced. What it has found may be in the system's cache only. */
+  get syncedThrough(): number {
+    return this.#current?.syncedThrough ?? this.#syncedInEnded;
   }
 
   /** The sequence of the next file to be created. */
@@ -147,6 +154,7 @@ export class LogFiles {
     this.#nextSequence = file.sequence + 1;
     // Recovery reads unsynced batches if they are there, but does not count their absence as a loss.
     this.#continuesAfter = file.syncedThrough;
+    this.#syncedInEnded = file.syncedThrough;
     // The file was synced or is not relied on, so a failure to close it does not matter.
     await file.close().catch(() => undefined);
   }

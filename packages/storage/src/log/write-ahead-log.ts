@@ -29,6 +29,8 @@ export interface WriteAheadLog {
   readonly needsCheckpoint: boolean;
   /** The sequence of the newest batch that is as durable as the level promises. */
   readonly sequence: number;
+  /** The sequence of the newest batch that this run has put on stable storage, or 0 before the first. */
+  readonly syncedSequence: number;
   durable(position: LogPosition): Promise<void>;
   isDurable(position: LogPosition): boolean;
   readonly ceiling: Timestamp;

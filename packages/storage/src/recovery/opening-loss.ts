@@ -1,7 +1,12 @@
 import { KvError } from '@kv/errors';
 import { zeroTimestamp } from '@kv/hlc';
 
-import type { Manifest, ManifestFile, PurgeFloors } from '../format/manifest.js';
+import {
+  type Manifest,
+  type ManifestFile,
+  type PurgeFloors,
+  syncedSinceIncarnation,
+} from '../format/manifest.js';
 import type { ResolvedEngineOptions } from '../options.js';
 import type { Replayed } from './replay.js';
 import { damagedIn, marksOf, nextIncarnation } from './suspect-marks.js';
@@ -67,12 +72,15 @@ export class OpeningLoss {
   /** After a full disk this comes late, and must not undo an incarnation or marks that were stored meanwhile. */
   #changeOf(current: Manifest): Partial<Manifest> {
     const { damage, damagedFiles } = this.#found;
+    const incarnation = this.#isNewLoss ? nextIncarnation(current.incarnation) : current.incarnation;
+    const isOnlyCrash = damage.inFiles.size === 0;
     return {
       ...marksOf({
         suspect: [...current.suspect, ...damage.partitions],
         damaged: [...damagedIn(current), ...damage.inFiles],
       }),
-      incarnation: this.#isNewLoss ? nextIncarnation(current.incarnation) : current.incarnation,
+      incarnation,
+      crashes: isOnlyCrash ? { from: syncedSinceIncarnation(current), to: incarnation } : undefined,
       purgedBelow: this.floors.purgedBelow,
       quarantine: [...new Set([...current.quarantine, ...damagedFiles])],
     };

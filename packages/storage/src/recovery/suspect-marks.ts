@@ -1,4 +1,4 @@
-import type { Manifest, ManifestFile } from '../format/manifest.js';
+import { type Manifest, type ManifestFile, syncedSinceIncarnation } from '../format/manifest.js';
 import type { Damage } from './damage.js';
 
 /** Tracks the partitions that may have lost acknowledged records, and the incarnation of the directory. */
@@ -7,6 +7,8 @@ export interface SuspectMarks {
   /** The partitions that are suspect because their files were damaged or missing. */
   readonly damaged: ReadonlySet<number>;
   readonly incarnation: number;
+  /** See `StorageEngine.syncedSinceIncarnation`. */
+  readonly syncedSinceIncarnation: number;
   /** Marks the partitions at once, and resolves when the marks are durable. */
   mark(partitions: readonly number[]): Promise<void>;
   /** Returns a function that durably clears the marks, except those that were set after this call. */
@@ -68,6 +70,10 @@ class ManifestMarks implements SuspectMarks {
 
   get incarnation(): number {
     return this.#manifest?.incarnation ?? this.#volatileIncarnation;
+  }
+
+  get syncedSinceIncarnation(): number {
+    return this.#manifest ? syncedSinceIncarnation(this.#manifest.current) : this.#volatileIncarnation;
   }
 
   mark(marked: readonly number[]): Promise<void> {

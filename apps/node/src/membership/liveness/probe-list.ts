@@ -5,7 +5,7 @@
  *     listed                                       needed for
  *     members that share data                      headroom (rule *Headroom*), purging
  *     the first voters                             news of views, addresses, incarnations and silent members
- *     a voter that has not seen the present log    admission: voters remember how long the log was
+ *     a voter that has not seen the present log    admission: voters remember how long the log was, and how far it was synced
  *     a member that is not ready, or in doubt      status, rule *Absent owners*; a restarted member waits for this probe, and tells its release
  *     all, by the voter that proposes              the planning of changes, and the news of silent members
  *     all, while the members change                the progress of the transfer
@@ -25,12 +25,12 @@ import {
 
 import { probedVotersMax } from '../../limits.js';
 import type { ViewKeeper } from '../views/view-keeper.js';
-import type { PeerStates } from './peer-state.js';
+import type { LogLengths, PeerStates } from './peer-state.js';
 
 export interface ProbeListPorts {
   readonly views: Pick<ViewKeeper, 'self' | 'view' | 'isMember'>;
   readonly peerStates: PeerStates;
-  readonly engine: { readonly logSequence: number };
+  readonly engine: LogLengths;
   readonly changer: { heartbeats(): Heartbeats };
   readonly clockFence: Pick<ClockFence, 'isUndisputed'>;
 }
@@ -51,9 +51,12 @@ export class ProbeList {
     let heartbeats: Heartbeats | undefined;
     let listsAll: boolean | undefined;
     return (member) => {
-      const { isInDoubt, acceptedLogSequence } = peerStates.of(member);
+      const { isInDoubt, acceptedLog } = peerStates.of(member);
       if (neighbours.has(member) || isInDoubt) return true;
-      if (acceptedLogSequence !== engine.logSequence && layout.voters.includes(member)) return true;
+      const hasSeenLog =
+        acceptedLog?.logSequence === engine.logSequence &&
+        acceptedLog.syncedSequence === engine.syncedSequence;
+      if (!hasSeenLog && layout.voters.includes(member)) return true;
       heartbeats ??= changer.heartbeats();
       listsAll ??= this.#listsAll(heartbeats);
       return listsAll || !readinessOf(heartbeats)(member);
