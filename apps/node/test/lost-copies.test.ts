@@ -173,6 +173,17 @@ describe('old copies of disks', () => {
     expect(await readAll()).toEqual(['right']);
   });
 
+  it('are refused at durability interval, where they look like a power cut, across restarts', async () => {
+    await fill(3, { durability: 'interval' });
+    const restore = await snapshot('ab');
+    await stop('c');
+    await restore();
+    await stop('ab');
+    await start('abc');
+    await sleep(5_000);
+    for (const id of ids()) expect(await readAll(id)).toEqual(['corrupt']);
+  });
+
   it('are refused once the node that remembers them returns', async () => {
     await fill(3);
     const restore = await snapshot('ab');

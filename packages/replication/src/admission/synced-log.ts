@@ -5,7 +5,7 @@
  * machine. Only the synced length tells the two apart, because a power cut never takes what was synced.
  *
  * The record names its own incarnation and opening. So it stays true in the `members.json` of a member that was rolled back to
- * 0.17, which keeps the record without understanding it.
+ * 0.17, which may keep the record without understanding it.
  */
 export interface SyncedLog {
   /** The oldest incarnation whose synced batches the log must still have. Only crashes have begun the later ones. */

@@ -161,6 +161,54 @@ describe('a crash of the machine', () => {
   });
 });
 
+describe('the synced length of the log', () => {
+  const mutation: Mutation = { key: 'a', value: 'rotten', order: 1 };
+  const unsynced = { durability: 'os' } as const;
+  const incarnationsOf = (engine: StorageEngine) => [engine.syncedSinceIncarnation, engine.incarnation];
+
+  /** Returns an engine that was opened after a power cut, and has written since. */
+  async function afterPowerCut() {
+    const before = createMemoryFileSystem();
+    await storeDurably(await openInBoot(before, 'boot 1', unsynced), { key: 'b', value: 'v', order: 1 });
+    const fileSystem = before.crash();
+    const engine = await openInBoot(fileSystem, 'boot 2', unsynced);
+    await storeDurably(engine, mutation);
+    await engine.clearSuspect(engine.suspectPartitions);
+    return { fileSystem, engine };
+  }
+
+  it.each([
+    ['always', 3],
+    ['interval', 1],
+    ['os', 1],
+  ] as const)('is what a power cut leaves at durability %s', async (durability, synced) => {
+    const fileSystem = createMemoryFileSystem();
+    const engine = await openInBoot(fileSystem, 'boot 1', { durability, durabilityIntervalMs: 60_000 });
+    for (const order of [1, 2, 3]) await storeDurably(engine, { ...mutation, order });
+    expect([engine.logSequence, engine.syncedSequence]).toEqual([3, synced]);
+    expect((await openInBoot(fileSystem.crash(), 'boot 2')).openedSequence()).toBe(synced);
+  });
+
+  it('holds across the incarnations that power cuts begin, and across restarts', async () => {
+    const { fileSystem } = await afterPowerCut();
+    expect(incarnationsOf(await openInBoot(fileSystem.kill(), 'boot 2'))).toEqual([1, 3]);
+    expect(incarnationsOf(await openInBoot(fileSystem.crash(), 'boot 3'))).toEqual([1, 5]);
+  });
+
+  it('counts anew from an incarnation that the peers have asked for', async () => {
+    const { fileSystem, engine } = await afterPowerCut();
+    await engine.beginIncarnation(7);
+    await engine.clearSuspect(engine.suspectPartitions);
+    expect(incarnationsOf(await openInBoot(fileSystem.crash(), 'boot 3'))).toEqual([7, 9]);
+  });
+
+  it('counts anew after damage, even if the power was cut too', async () => {
+    const fileSystem = (await afterPowerCut()).fileSystem.crash();
+    rot(fileSystem);
+    expect(incarnationsOf(await openInBoot(fileSystem, 'boot 3'))).toEqual([5, 5]);
+  });
+});
+
 describe('digests and sequences', () => {
   it('equal records in any order have equal digests, and the log goes on counting', async () => {
     const records = Array.from({ length: 100 }, (_, index) => ({
