@@ -64,7 +64,7 @@ describe('rule *Synced length*', () => {
     expect(isMistaken({ ...remembered, openingId: 0 }, grown(opened(2, 89), 200, 200))).toBe(false);
   });
 
-  it('takes no restart or power cut for an old copy, whichever release shows or passes on the lengths', () => {
+  it('takes no restart or power cut for an old copy, whichever release shows or passes on the lengths', async () => {
     const kinds = ['write', 'write', 'sync', 'show', 'show', 'tell', 'kill', 'cut'] as const;
     const step = fc.record({
       kind: fc.constantFrom(...kinds),
@@ -99,7 +99,7 @@ describe('rule *Synced length*', () => {
         expect(isRefused(own, memories[at])).toBe(false);
       }
     });
-    fc.assert(story, { seed: 15, numRuns: 200 });
+    await fc.assert(story, { seed: 15, numRuns: 200 });
     expect(shortened).toBeGreaterThan(200);
   });
 });

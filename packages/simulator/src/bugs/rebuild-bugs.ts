@@ -196,6 +196,30 @@ export const rebuildBugs: readonly DeliberateBug[] = [
     }),
   },
   {
+    name: 'snapshot-is-power-cut',
+    breaks: 'a snapshot that starts on a new machine counts as a crash, so two of them serve older values',
+    rule: 'Synced length',
+    checker: 'refusal',
+    profile: 'volume-snapshots',
+    ...replacing({
+      file: 'replication/admission/synced-log.js',
+      code: 'openedSequence < syncedByOthers(remembered, shown.openingId)',
+      instead: 'false',
+    }),
+  },
+  {
+    name: 'unsynced-length-remembered',
+    breaks: 'a member shows unsynced batches as synced, so a power cut counts as an old copy',
+    rule: 'Synced length',
+    checker: 'refusal',
+    profile: 'volume-snapshots',
+    ...replacing({
+      file: 'node/membership/admission/membership-status.js',
+      code: 'sequence: syncedSequence',
+      instead: 'sequence: logSequence',
+    }),
+  },
+  {
     name: 'old-incarnation-counted',
     breaks: 'what a replica acknowledged before it lost its disk counts after it was rebuilt',
     rule: 'Incarnations',

@@ -29,6 +29,17 @@ export const lossProfiles = {
   },
 } as const satisfies Record<string, Profile>;
 
+/** These runs damage or crash the copies of a partition, at each durability. */
+export const harmedCopies = {
+  faults: {},
+  operations: 600,
+  isScripted: true,
+  durabilities: ['always', 'interval', 'os'],
+  deleteShare: 0.2,
+  coldShare: 0.15,
+  scanShare: 0.02,
+} as const;
+
 /** Nodes are started on old copies of their disks, or lose their power, which leaves a shorter log too (rule *Lost copies*). */
 export const oldCopies = {
   faults: {},
@@ -38,6 +49,16 @@ export const oldCopies = {
   workloads: [
     { staged: ['staged-too-many-old-copies'] },
     { staged: ['staged-old-copies-in-turn', 'staged-stopped-copies', 'staged-power-cuts-in-rebuild'] },
+  ],
+} as const satisfies Profile;
+
+/** Snapshots of running nodes start on new machines, or the power is cut. Only the synced length differs (rule *Synced length*). */
+export const volumeSnapshots = {
+  ...oldCopies,
+  durabilities: ['interval'],
+  workloads: [
+    { staged: ['staged-snapshots-on-new-machines'] },
+    { staged: ['staged-power-cuts-at-each-durability'] },
   ],
 } as const satisfies Profile;
 

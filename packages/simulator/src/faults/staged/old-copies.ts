@@ -16,8 +16,13 @@ const lookEveryMs = 20;
 /**
  * A write quorum is restored from snapshots, or one of its disks is emptied instead. The owner that remembers them runs, but its
  * verdicts come late. So the old copies meet each other first, and one may be judged long before the other.
+ *
+ * @param replacesMachines whether the copies start on new machines, where they look like a power cut unless the node syncs first
  */
-export async function restoreTooManyCopies(stage: Stage): Promise<Undo | undefined> {
+export async function restoreTooManyCopies(
+  stage: Stage,
+  { replacesMachines = false } = {},
+): Promise<Undo | undefined> {
   const target = await writtenTarget(stage);
   if (target === undefined) return undefined;
   const victims = target.owners.slice(0, majorityOf(target.owners));
@@ -27,7 +32,7 @@ export async function restoreTooManyCopies(stage: Stage): Promise<Undo | undefin
   const mend = stage.cut(others, victims);
   stage.burst(40);
   await stage.sleep(stage.pick([20, 80, 300])!);
-  await restore(snapshots);
+  await restore(snapshots, { replacesMachines });
   if (stage.chance(0.25)) await victims[0]!.loseDisk({ hasSameFlags: stage.view.epoch === 1 });
   await mend();
   if (stage.chance(0.5)) await stage.restart(others[0]!);
@@ -142,6 +147,37 @@ export async function cutPowerTwice(stage: Stage): Promise<Undo | undefined> {
   return stage.end;
 }
 
+/**
+ * A write quorum is restarted with each durability in turn, and loses its power amid writes each time. No log loses a synced batch,
+ * so none is an old copy (rule *Synced length*).
+ */
+export async function cutPowerAtEachDurability(stage: Stage): Promise<Undo | undefined> {
+  const target = await writtenTarget(stage);
+  if (target === undefined) return undefined;
+  const victims = target.owners.slice(0, majorityOf(target.owners));
+  const durabilities = ['always', 'interval', 'os'] as const;
+  const first = stage.pick([0, 1, 2])!;
+  for (const durability of [...durabilities.slice(first), ...durabilities.slice(0, first)]) {
+    for (const victim of victims) {
+      if (stage.chance(0.5)) await victim.kill();
+      await victim.restartWith({ durability });
+    }
+    const writesForMs = stage.pick([20, 300, shownAfterMs, 2 * shownAfterMs])!;
+    stage.burst(writesForMs, { only: 'put', paceMs: 30 });
+    await stage.sleep(writesForMs);
+    for (const victim of victims) {
+      victim.holdDown();
+      victim.becomesDoubtful();
+    }
+    const keptShare = stage.pick([0, 0.5])!;
+    await Promise.all(victims.map((victim) => victim.powerLoss({ keptShare })));
+    stage.allLostPower();
+  }
+  for (const victim of victims) victim.start();
+  await expectHealing(stage);
+  return stage.end;
+}
+
 /** An old copy must not count in quorums even for a moment, because a peer that remembers it can be reached. */
 async function expectAbstention(stage: Stage, machine: Machine): Promise<void> {
   const endMs = stage.nowMs + shownAfterMs;
@@ -172,12 +208,12 @@ function snapshotsOf(machines: readonly Machine[]): Snapshots {
 }
 
 /** The machines stay down until they are started. */
-async function restore(snapshots: Snapshots): Promise<void> {
+async function restore(snapshots: Snapshots, { replacesMachines = false } = {}): Promise<void> {
   await Promise.all(
     [...snapshots].map(async ([machine, files]) => {
       machine.becomesDoubtful();
       machine.holdDown();
-      await machine.kill();
+      await (replacesMachines ? machine.powerLoss({ keptShare: 1 }) : machine.kill());
       machine.disk.restore(files);
     }),
   );
