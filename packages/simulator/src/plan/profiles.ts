@@ -4,7 +4,7 @@ import { exportProfiles } from './export-profiles.js';
 import { fastPathProfiles } from './fast-path-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
-import { hiddenOldCopies, lossProfiles, oldCopies } from './loss-profiles.js';
+import { harmedCopies, hiddenOldCopies, lossProfiles, oldCopies, volumeSnapshots } from './loss-profiles.js';
 import type { Profile } from './profile.js';
 import { groupProfiles, queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
@@ -44,17 +44,6 @@ const paged = {
   deleteShare: 0.3,
   coldShare: 0.4,
   stagesLong: true,
-} as const;
-
-/** These runs damage or crash the copies of a partition, at each durability. */
-const harmedCopies = {
-  faults: {},
-  operations: 600,
-  isScripted: true,
-  durabilities: ['always', 'interval', 'os'],
-  deleteShare: 0.2,
-  coldShare: 0.15,
-  scanShare: 0.02,
 } as const;
 
 const available = {
@@ -488,6 +477,7 @@ export const profiles = {
   ...fastPathProfiles,
   ...groupProfiles,
   'hidden-old-copies': { ...harmedCopies, ...hiddenOldCopies },
+  'volume-snapshots': { ...harmedCopies, ...volumeSnapshots },
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
