@@ -9,13 +9,11 @@ import { timestampWindowMs, ttlMsMax } from '../../limits.js';
 import { twoOwnersOperationsMax, twoOwnersTimeoutMs } from '../../limits/routing.js';
 import type { TimestampBounds } from '../../nodes/estimates/timestamp-bounds.js';
 import type { Contact } from '../../nodes/health/member.js';
-import type { NodeChecks } from '../../nodes/pool/node-checks.js';
 import type { Routed, Router } from '../../nodes/routing/router.js';
 import { CircuitBreaker } from './circuit-breaker.js';
 
 interface FastPathPorts {
   readonly router: Router;
-  readonly checks: NodeChecks;
   readonly timestamps: TimestampBounds;
 }
 
@@ -75,9 +73,8 @@ export class FastPath {
     this.#breaker.failed(nowMs);
   }
 
-  /** Records that a coordinator has missed `limitMs`. It is not blamed, since it may only wait for its disk. */
-  timedOut(contact: Contact, nowMs: number): void {
+  /** Records that a coordinator has missed `limitMs`. It may be cut off from its peers, which two owners do not need. */
+  wasLate(nowMs: number): void {
     this.#breaker.open(nowMs);
-    this.#ports.checks.passOver(contact);
   }
 }
