@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 
 import { sameAnswer, writeAnswersOf } from '../src/index.js';
-import { deferredSoonMs, fewBytes, fewOperations } from '../src/limits.js';
+import { batchOperationsMax, deferredSoonMs, fewBytes, fewOperations } from '../src/limits.js';
 import {
   all,
   hedgeAfterMs,
@@ -35,6 +35,30 @@ describe('few writes with nothing else under way', () => {
     await world.timers.advanceAsync(deferredSoonMs);
     expect(askedBy(world)).toEqual([few.second, 1, few.third]);
     expect(lastTo(few.third, world.writes).request.count).toBe(fewOperations);
+  });
+
+  it.each(['before', 'after'])(
+    'reach the third owner at once if the coordinator closes %s the answers',
+    async (when) => {
+      const world = await warmedUp();
+      const few = await putFew(world);
+      if (when === 'before') world.coordinator.close();
+      for (const member of [1, few.second]) lastTo(member, world.writes).answer(few.answers);
+      if (when === 'after') world.coordinator.close();
+      expect(askedBy(world)).toEqual([few.second, 1, few.third]);
+      await world.timers.advanceAsync(deferredSoonMs);
+      expect(world.writes).toHaveLength(3);
+    },
+  );
+
+  it('reach the third owner earlier if they would not fit into one message', async () => {
+    const world = await warmedUp();
+    const fitting = Math.floor(batchOperationsMax / fewOperations);
+    for (let count = 1; count <= fitting + 1; count += 1) {
+      const few = await putFew(world);
+      for (const member of [1, few.second]) lastTo(member, world.writes).answer(few.answers);
+      expect(askedBy(world).includes(few.third)).toBe(count > fitting);
+    }
   });
 
   it('ask everybody at once if they are more, larger, or others are under way', async () => {

@@ -165,59 +165,18 @@ describe('writes that were submitted together', () => {
     expect(other!.caller.results).toHaveLength(1);
   });
 
-  it('at ONE ask the local replica, and give the others theirs a moment later, with those of other batches', async () => {
-    const world = await warmedUp();
-    const batches = [keys, ['one', 'more']];
-    for (const batch of batches) {
-      const callers = await putAll(world, batch, { consistency: 'one' });
-      expect(world.writes.at(-1)).toMatchObject({ to: 1, request: { count: batch.length } });
-      lastTo(1, world.writes).answer(writeAnswersOf(all(batch.length, stored)));
-      expect(callers.every(({ caller }) => caller.results.length === 1)).toBe(true);
-    }
-    await world.timers.advanceAsync(deferredLaterMs - 1);
-    expect(world.writes).toHaveLength(batches.length);
-    await world.timers.advanceAsync(1);
-    for (const member of [2, 3]) {
-      const { records, count } = lastTo(member, world.writes).request;
-      expect(readRecords(records).map(({ key }) => textOf(key))).toEqual(batches.flat());
-      expect(count).toBe(batches.flat().length);
-    }
-    expect(world.writes).toHaveLength(batches.length + 2);
-  });
-
-  it('at ONE reach the others earlier if they would not fit into one message', async () => {
-    const world = await warmedUp();
-    const putOne = async () => {
-      await putAll(world, ['k'], { consistency: 'one', value: 'v'.repeat(batchBytesMax / 2) });
-      lastTo(1, world.writes).answer(writeAnswersOf([stored]));
-    };
-    await putOne();
-    expect(world.writes).toHaveLength(1);
-    await putOne();
-    expect(world.writes.map(({ to }) => to)).toEqual([1, 1, 2, 3]);
-    await world.timers.advanceAsync(deferredLaterMs);
-    expect(world.writes.map(({ to }) => to)).toEqual([1, 1, 2, 3, 2, 3]);
-  });
-
-  it('at ONE are over with another owner if the local replica hangs', async () => {
-    const world = await warmedUp();
-    const callers = await putAll(world, keys, { consistency: 'one' });
-    await world.timers.advanceAsync(hedgeAfterMs);
-    lastTo(3, world.writes).answer(writeAnswersOf(all(keys.length, stored)));
-    expect(callers.every(({ caller }) => caller.results.length === 1)).toBe(true);
-  });
-
-  it.each(['before', 'after'])(
-    'at ONE reach the others at once when the coordinator closes %s',
-    async (when) => {
-      const world = await warmedUp();
-      await putAll(world, keys, { consistency: 'one' });
-      if (when === 'before') world.coordinator.close();
-      lastTo(1, world.writes).answer(writeAnswersOf(all(keys.length, stored)));
-      if (when === 'after') world.coordinator.close();
-      expect(world.writes.map(({ to }) => to).sort()).toEqual([1, 2, 3]);
-      await world.timers.advanceAsync(deferredLaterMs);
-      expect(world.writes).toHaveLength(3);
+  it.each([1, keys.length])(
+    'at ONE go to all owners at once, and end with the first answer (%i keys)',
+    async (count) => {
+      for (const first of [1, 3]) {
+        const world = await warmedUp();
+        const callers = await putAll(world, keys.slice(0, count), { consistency: 'one' });
+        expect(world.writes.map(({ to }) => to).sort()).toEqual([1, 2, 3]);
+        lastTo(first, world.writes).answer(writeAnswersOf(all(count, stored)));
+        expect(callers.every(({ caller }) => caller.results.length === 1)).toBe(true);
+        await world.timers.advanceAsync(deferredLaterMs);
+        expect(world.writes).toHaveLength(3);
+      }
     },
   );
 
