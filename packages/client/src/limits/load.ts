@@ -143,5 +143,11 @@ export const heldCallTimeShareMax = 0.5;
 /** The most calls in one wave. The versions of overwritten writes count down through the unused incarnations of a member. */
 export const waveMax = 16_384;
 
+/**
+ * The most commits that increment one key at the same time. More would only wait at the nodes, where they miss the bounds of their
+ * timestamps and have to be sent again.
+ */
+export const addingCommitsMax = 128;
+
 /** The slots of the table of keys that have writes in flight, a power of two. More keys than that only make its chains longer. */
 export const keyTableSlots = 1_024;

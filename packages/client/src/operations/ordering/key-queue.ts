@@ -2,9 +2,15 @@
 import type { KvError } from '@kv/errors';
 import type { ConsistencyLevel } from '@kv/proto';
 
-import { keyQueueTimeShareMax, runsInKeyQueueMax, shortKeyQueueMax, waveMax } from '../../limits/load.js';
+import {
+  addingCommitsMax,
+  keyQueueTimeShareMax,
+  runsInKeyQueueMax,
+  shortKeyQueueMax,
+  waveMax,
+} from '../../limits/load.js';
 import type { KeyEntry } from './key-table.js';
-import { type Ordered, reads, type TurnKind } from './ordered.js';
+import { addsInCommit, isOfCommit, type Ordered, reads, type TurnKind } from './ordered.js';
 
 export type Operation = Ordered<Turn>;
 
@@ -50,7 +56,7 @@ export class KeyQueue implements KeyEntry {
   run: readonly Operation[] | undefined = undefined;
   /** Why the queue does not advance. A call that runs out of time without an attempt of its own reports it. */
   failure: KvError | undefined = undefined;
-  /** The writes that were sent last. It stays unset for the queue's first write, unless that one is blocked. */
+  /** The writes that were sent last. A write that has not waited is listed only once it meets an obstacle. */
   wave: readonly Turn[] | undefined = undefined;
   blockage: QueueBlockage | undefined = undefined;
   hold: Hold | undefined = undefined;
@@ -68,6 +74,19 @@ export class KeyQueue implements KeyEntry {
   /** Whether the queue has a hold, but no calls. */
   get isOnlyHeld(): boolean {
     return this.hold !== undefined && this.inFlight === 1 && !this.waiting?.size && !this.mixedWave;
+  }
+
+  /** Whether a commit that only increments the key may join the wave in flight. It must not pass a waiting call, which could starve. */
+  get isOpenToAdditions(): boolean {
+    if (this.kind !== addsInCommit || this.inFlight >= addingCommitsMax) return false;
+    return !this.waiting?.size && this.blockage === undefined;
+  }
+
+  /** Lists a write of the wave in flight in `wave`, and returns that list. */
+  listInWave(turn: Turn): readonly Turn[] {
+    if (this.wave?.includes(turn) !== true)
+      this.wave = [...(this.wave ?? []).filter(({ hasEnded }) => !hasEnded), turn];
+    return this.wave;
   }
 
   /** Takes the calls that can start now out of the queue: the reads at its head, and the next wave. */
@@ -105,10 +124,15 @@ export class KeyQueue implements KeyEntry {
   }
 }
 
-/** A commit stands in several queues. It shares no wave, or two commits could wait for each other. */
+/**
+ * A commit stands in several queues, so it passes no call. Otherwise two commits could wait for each other.
+ * It shares a wave only with its neighbours in the queue, and only if they all just increment the key.
+ */
 function mayShareWave({ kind }: Turn, before: readonly Turn[]): boolean {
   if (before.length === 0) return true;
-  return before.length < waveMax && kind !== 'commit' && before[0]!.kind !== 'commit';
+  const firstKind = before[0]!.kind;
+  if (kind === addsInCommit) return firstKind === addsInCommit && before.length < addingCommitsMax;
+  return before.length < waveMax && !isOfCommit(kind) && !isOfCommit(firstKind);
 }
 
 /** Returns whether the runs can be sent one after the other, at the recent latencies. */
