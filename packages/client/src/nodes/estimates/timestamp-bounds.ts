@@ -156,6 +156,14 @@ export class TimestampBounds {
     this.#reservedFloor = Math.max(this.#reservedFloor, timestamp);
   }
 
+  /** Returns whether the highest reserved version is still good for a key without a lower bound. */
+  hasReserved(nowMs: number): boolean {
+    const highest = this.#reserved.at(-1);
+    return (
+      highest !== undefined && nowMs < highest.untilMs && highest.version.timestamp > this.#reservedFloor
+    );
+  }
+
   /**
    * Takes the highest reserved version, which is the least likely to be below another client's recent write. Returns `undefined`
    * if none lies above the key's lower bound.

@@ -9,13 +9,17 @@ export class CircuitBreaker {
 
   /** Returns whether the path may be tried. Call it once per attempt, since it counts them. Times are by the monotonic clock. */
   allows(nowMs: number): boolean {
-    if (nowMs < this.#closesAtMs) return false;
+    if (this.isOpen(nowMs)) return false;
     this.#attempts += 1;
     if (this.#attempts > breakerSample) {
       this.#attempts = 1;
       this.#failures = 0;
     }
     return true;
+  }
+
+  isOpen(nowMs: number): boolean {
+    return nowMs < this.#closesAtMs;
   }
 
   failed(nowMs: number): void {

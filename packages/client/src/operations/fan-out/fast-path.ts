@@ -44,6 +44,16 @@ export class FastPath {
     return this.#breaker.allows(nowMs) ? this.#ports.timestamps.takeReserved(key, nowMs) : undefined;
   }
 
+  /**
+   * Returns whether the only write in flight could take the fast path now, but has no version. A check brings just one, and a write of a
+   * burst that went ahead with it would make the others wait for its sync.
+   */
+  lacksOnlyVersion(nowMs: number): boolean {
+    const { router, timestamps } = this.#ports;
+    if (router.writesUnderWay !== 1 || !this.isOffered) return false;
+    return !this.#breaker.isOpen(nowMs) && !timestamps.hasReserved(nowMs);
+  }
+
   /** Returns `undefined` if the age is not known, or would take the time to live over its limit. */
   lifetimeFrom(
     { timestamp }: Version,

@@ -277,7 +277,7 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
 
   /**
    * A get that has skipped a check needs a coordinator after all. That node may be frozen, so it is checked
-   * this time.
+   * this time. A write also takes this way to a check that brings it a version.
    */
   protected reroute(): boolean {
     const wasSent = this.#state === 'at-two-owners';
