@@ -159,6 +159,26 @@ describe('a default write', () => {
       }
     }));
 
+  it.each(['lan', 'zones'] as const)(
+    "overwrites another client's write at one that has just ended (%s)",
+    (name) =>
+      play(
+        async ({ kv, cluster, sleep }) => {
+          const drafter = cluster.connect('home', { consistency: 'one' });
+          for (const [turn, value] of ['final', undefined, 'final', undefined].entries()) {
+            const key = `key/${turn}`;
+            await kv.put('warm', '');
+            await sleep(30);
+            await drafter.put(key, 'draft');
+            await (value === undefined ? kv.delete(key) : kv.put(key, value));
+            await sleep(100);
+            expect(await kv.get(key, { consistency: 'all' })).toBe(value);
+          }
+        },
+        { layout: layouts[name] },
+      ),
+  );
+
   it('is counted once, even if it is declined', () =>
     play(async ({ kv, other, cluster }) => {
       const puts = async () => {
@@ -188,6 +208,41 @@ describe('a default write', () => {
       await kv.putMany(entries);
       expect(await paths(() => kv.putMany(entries))).toEqual({ fast: 200, declined: 0 });
     }));
+});
+
+describe('after a client has only read for a while', () => {
+  async function read({ kv, sleep }: Scene): Promise<void> {
+    for (const turn of range(5)) await Promise.all([kv.get(`one/${turn}`), sleep(300)]);
+  }
+
+  it('its put takes one round trip between regions, even beside further reads', () =>
+    play(
+      async (scene) => {
+        const { kv, timed } = scene;
+        const inRowMs = await timed(() => kv.put('key', ''));
+        await read(scene);
+        const gets = range(3).map((turn) => kv.get(`one/${turn}`));
+        expect(await timed(() => kv.put('key', ''))).toBeLessThan(1.1 * inRowMs);
+        await Promise.all(gets);
+      },
+      { layout: layouts.regions },
+    ));
+
+  it('its put asks for a ticket if no node is nearer than the others, because that is faster', () =>
+    play(async (scene) => {
+      await read(scene);
+      expect(await scene.paths(() => scene.kv.put('key', ''))).toEqual({ fast: 0, declined: 0 });
+    }));
+
+  it('the puts of its burst stay together, so that they share their syncs', () =>
+    play(
+      async (scene) => {
+        await read(scene);
+        const burst = () => Promise.all(range(20).map((turn) => scene.kv.put(`key/${turn}`, '')));
+        expect(await scene.paths(burst)).toEqual({ fast: 0, declined: 0 });
+      },
+      { layout: layouts.zones },
+    ));
 });
 
 it.each([
