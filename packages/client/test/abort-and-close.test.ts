@@ -1,9 +1,10 @@
 import { getMaxListeners } from 'node:events';
 
-import { describe, expect, it } from '@jest/globals';
+import { describe, expect, it, jest } from '@jest/globals';
 import { KvError } from '@kv/errors';
 
 import { KvClient } from '../src/index.js';
+import { lateOperationMs } from '../src/limits/health.js';
 import { createFakeCluster } from './fake-cluster.js';
 
 function hanging(method: 'put' | 'get' | 'status') {
@@ -32,7 +33,17 @@ describe('a deadline', () => {
   it('is cleared when the operation succeeds', async () => {
     const cluster = createFakeCluster();
     await cluster.settle(new KvClient(['a:1'], {}, cluster.ports).put('k', 'v'));
+    await cluster.timers.advanceAsync(lateOperationMs);
     expect(cluster.timers.pending).toBe(0);
+  });
+
+  it('needs no new timer for each put of a loop', async () => {
+    const cluster = createFakeCluster();
+    const client = new KvClient(['a:1'], {}, cluster.ports);
+    await cluster.settle(client.put('k', 'v'));
+    const after = jest.spyOn(cluster.timers, 'after');
+    for (let count = 0; count < 10; count += 1) await cluster.settle(client.put('k', 'v'));
+    expect(after.mock.calls.filter(([ms]) => ms > 0 && ms <= lateOperationMs)).toEqual([]);
   });
 });
 
@@ -56,6 +67,7 @@ describe('a signal', () => {
       await cluster.timers.advanceAsync(20);
       controller.abort(reason);
       await expect(pending).rejects.toBe(reason);
+      await cluster.timers.advanceAsync(lateOperationMs);
       // A health check goes on, with one timer for its timeout and one for repeating its call.
       expect(cluster.timers.pending).toBeLessThanOrEqual(method === 'status' ? 2 : 0);
     },

@@ -5,6 +5,7 @@ import { KvError } from '@kv/errors';
 import type { PutRequest } from '@kv/proto';
 
 import { type ClientTransport, KvClient } from '../src/index.js';
+import { lateOperationMs } from '../src/limits/health.js';
 import { Operation } from '../src/operations/lifecycle/base-operation.js';
 import { createFakeCluster } from './fake-cluster.js';
 
@@ -55,6 +56,7 @@ describe('a forbidden transition', () => {
     expect(await cluster.settle(other)).toBe('v');
     expect(await cluster.settle(Promise.all([client.get('k'), client.get('k')]))).toEqual(['v', 'v']);
     expect(defects).toHaveLength(1);
+    await cluster.timers.advanceAsync(lateOperationMs);
     expect(cluster.timers.pending).toBe(0);
   });
 

@@ -4,6 +4,7 @@ import type { ScanRequest } from '@kv/proto';
 import * as fc from 'fast-check';
 
 import { KvClient } from '../src/index.js';
+import { lateOperationMs } from '../src/limits/health.js';
 import { createFakeCluster, type FakeCluster } from './fake-cluster.js';
 
 const endpoints = ['a:1', 'b:1'];
@@ -159,6 +160,7 @@ describe('scan', () => {
     const client = new KvClient(endpoints, {}, cluster.ports);
     for await (const { key } of client.scan()) if (key === 'b') break;
     expect(cluster.calls.at(-1)!.options.signal.aborted).toBe(true);
+    await cluster.timers.advanceAsync(lateOperationMs);
     expect(cluster.timers.pending).toBe(0);
   });
 

@@ -9,11 +9,10 @@ import {
   writeAnswersOf,
   type WriteResult,
 } from '../src/index.js';
-import { batchBytesMax, deferredLaterMs } from '../src/limits.js';
+import { deferredLaterMs } from '../src/limits.js';
 import { bytes, textOf } from './model/cluster.js';
 import { facts, recordAt } from './model/core-harness.js';
 import {
-  hedgeAfterMs,
   type Told,
   told,
   type World,

@@ -101,7 +101,8 @@ it.each(['killed', 'frozen'])('such commits each count once if their home is %s'
   play(async (kv, { world, machines }) => {
     const calls: Promise<number>[] = [];
     for (const number of range(30)) {
-      if (number === 15) await (fault === 'killed' ? machines[0]!.kill() : machines[0]!.pause(10_000));
+      if (number === 15 && fault === 'killed') await machines[0]!.kill();
+      if (number === 15 && fault === 'frozen') machines[0]!.pause(10_000);
       calls.push(storeOrder(kv, number));
       await world.sleep(3);
     }
