@@ -9,13 +9,11 @@ import { timestampWindowMs, ttlMsMax } from '../../limits.js';
 import { twoOwnersOperationsMax, twoOwnersTimeoutMs } from '../../limits/routing.js';
 import type { TimestampBounds } from '../../nodes/estimates/timestamp-bounds.js';
 import type { Contact } from '../../nodes/health/member.js';
-import type { NodeChecks } from '../../nodes/pool/node-checks.js';
 import type { Routed, Router } from '../../nodes/routing/router.js';
 import { CircuitBreaker } from './circuit-breaker.js';
 
 interface FastPathPorts {
   readonly router: Router;
-  readonly checks: NodeChecks;
   readonly timestamps: TimestampBounds;
 }
 
@@ -44,6 +42,16 @@ export class FastPath {
   versionFor({ key, slot }: Routed, nowMs: number): Version | undefined {
     if (!this.isOffered || slot < 0) return undefined;
     return this.#breaker.allows(nowMs) ? this.#ports.timestamps.takeReserved(key, nowMs) : undefined;
+  }
+
+  /**
+   * Returns whether the only write in flight could take the fast path now, but has no version. A check brings just one, and a write of a
+   * burst that went ahead with it would make the others wait for its sync.
+   */
+  lacksOnlyVersion(nowMs: number): boolean {
+    const { router, timestamps } = this.#ports;
+    if (router.writesUnderWay !== 1 || !this.isOffered) return false;
+    return !this.#breaker.isOpen(nowMs) && !timestamps.hasReserved(nowMs);
   }
 
   /** Returns `undefined` if the age is not known, or would take the time to live over its limit. */
@@ -75,9 +83,8 @@ export class FastPath {
     this.#breaker.failed(nowMs);
   }
 
-  /** Records that a coordinator has missed `limitMs`. It is not blamed, since it may only wait for its disk. */
-  timedOut(contact: Contact, nowMs: number): void {
+  /** Records that a coordinator has missed `limitMs`. It may be cut off from its peers, which two owners do not need. */
+  wasLate(nowMs: number): void {
     this.#breaker.open(nowMs);
-    this.#ports.checks.passOver(contact);
   }
 }
