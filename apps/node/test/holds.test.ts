@@ -16,7 +16,7 @@ afterEach(async () => {
   cluster = undefined;
 });
 
-function hold(number: number): Promise<void> {
+function hold(number: number): Promise<number> {
   const id = Buffer.alloc(16, 1);
   id.writeUInt32BE(number, 12);
   return new Promise((resolve, reject) => {

@@ -121,6 +121,8 @@ export interface UpdateResult {
   readonly after: KeyState | undefined;
   /** The length of the value in `before`, if another member has answered. */
   readonly beforeBytes?: number | undefined;
+  /** A conditional write has failed, and the home does not know `before` as the result of another one (rule *Holds for commits*). */
+  readonly lostToBlindWrite?: boolean | undefined;
 }
 
 /**

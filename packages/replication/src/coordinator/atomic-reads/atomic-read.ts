@@ -17,8 +17,10 @@ import type { Caller } from '../caller.js';
 import { reportDefect } from '../context.js';
 import { Operation } from '../operation.js';
 import type { CallOptions } from '../requests.js';
-import type { Holds, OwnHold } from './holds.js';
+import { hashesOf } from './held-keys.js';
+import type { Holds } from './holds.js';
 import { holdRoundTrips, laterHoldGrowth, roundsBeforeHold, slowLooksMs } from './limits.js';
+import type { HoldShare } from './read-holds.js';
 import { ReadRound } from './read-round.js';
 import type { KeyToRead, Sighting } from './sighting.js';
 
@@ -39,7 +41,7 @@ export interface AtomicReadPorts {
 export class AtomicRead extends Operation<never, never, AtomicReadResult> {
   readonly #keys: readonly KeyToRead[];
   readonly #ports: AtomicReadPorts;
-  #hold: OwnHold | undefined = undefined;
+  #share: HoldShare | undefined = undefined;
 
   constructor(
     keys: readonly KeyToRead[],
@@ -106,23 +108,26 @@ export class AtomicRead extends Operation<never, never, AtomicReadResult> {
     return looks.finally(() => cancelTimer());
   }
 
-  /** Begins a hold unless one is in force. */
+  /** Gets a hold unless one is in force. Only the first may be one that has begun already, or the read could always come too late. */
   async #keepHold(): Promise<void> {
-    if (this.isOver || this.#hold?.isOver === false) return;
-    const keys = this.#keys.map(({ key }) => key);
-    const growth = this.#hold === undefined ? 1 : laterHoldGrowth;
-    this.#hold = this.#ports.holds.take({ keys, forCommit: false, growth });
-    await this.#hold.begun;
+    const before = this.#share;
+    if (this.isOver || before?.hold.isOver === false) return;
+    before?.leave();
+    const { ofReads } = this.#ports.holds;
+    const hashes = hashesOf(this.#keys.map(({ key }) => key));
+    if (before === undefined) this.#share = ofReads.joinLate(hashes) ?? ofReads.awaitTurn(hashes, 1);
+    else this.#share = ofReads.awaitTurn(hashes, before.isLate ? 1 : laterHoldGrowth);
+    await this.#share.hold.begun;
   }
 
   #answer(entries: readonly Sighting[]): void {
-    this.#hold?.end();
+    this.#share?.leave();
     const valueBytes = entries.reduce((sum, { value }) => sum + (value?.length ?? 0), 0);
     this.resolve({ entries, valueBytes, serverTime: serverTime(this.context) });
   }
 
   #fail(error: KvError): void {
-    this.#hold?.end();
+    this.#share?.leave();
     this.reject(error);
   }
 }
