@@ -1,7 +1,8 @@
 import type { WriteHold } from '@kv/arguments';
 
-import { heldCallTimeShareMax, keyQueueTimeShareMax } from '../../limits/load.js';
+import { keyQueueTimeShareMax } from '../../limits/load.js';
 import type { AttemptPorts } from '../../operations/lifecycle/attempt-ports.js';
+import { heldUntilMs } from '../../operations/lifecycle/hold-wait.js';
 import type { Operation } from '../../operations/ordering/key-queue.js';
 import type { HeldQueue } from '../../operations/ordering/key-order.js';
 
@@ -38,8 +39,8 @@ export class KeyQueueHold implements WriteHold {
     for (const queue of this.#queues.splice(0)) queue.release(this.#ports.clock.monotonicMs());
   }
 
-  #noteWaiting({ beganAtMs, bounds }: Operation): void {
-    const yieldsAtMs = beganAtMs + heldCallTimeShareMax * bounds.timeoutMs;
+  #noteWaiting(call: Operation): void {
+    const yieldsAtMs = heldUntilMs(call);
     if (yieldsAtMs >= this.#yieldsAtMs) return;
     this.#yieldsAtMs = yieldsAtMs;
     this.#setTimer();
