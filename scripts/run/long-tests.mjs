@@ -40,6 +40,7 @@ export const longTests = [
   'apps/node/test/ways-out.test.ts',
   'packages/simulator/test/atomic-reads-under-load.test.ts',
   'packages/simulator/test/atomic-reads.test.ts',
+  'packages/simulator/test/holds.test.ts',
   'apps/redis/test/large-commands.test.ts',
   'apps/redis/test/overload.test.ts',
   'apps/workspace-checks/test/large-import.test.ts',

@@ -137,9 +137,6 @@ export const runsInKeyQueueMax = 16;
 /** A queue is also sent at once if its runs would take more than this share of the timeout. */
 export const keyQueueTimeShareMax = 0.1;
 
-/** A hold for `update` or `transaction` ends once a call behind it has used this share of its own timeout. */
-export const heldCallTimeShareMax = 0.5;
-
 /** The most calls in one wave. The versions of overwritten writes count down through the unused incarnations of a member. */
 export const waveMax = 16_384;
 

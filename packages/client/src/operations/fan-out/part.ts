@@ -7,6 +7,7 @@ import type { Contact } from '../../nodes/health/member.js';
 /** An operation that sends its requests as parts. */
 export interface Divided {
   readonly timeoutMs: number;
+  readonly holdWaitMs?: number | undefined;
   readonly bytes: number;
   /** Called when a part has been answered or has failed. */
   partOver(part: Part, nowMs: number): void;
@@ -24,6 +25,7 @@ export class Part extends QueuedRequest {
   /** Set if the node answered with an error, or the request was lost. */
   error: KvError | undefined = undefined;
   readonly fence: Operation['fence'];
+  readonly holdWaitMs: number | undefined;
   readonly contact: Contact;
   readonly #operation: Divided;
 
@@ -39,6 +41,7 @@ export class Part extends QueuedRequest {
     this.replicaWrite = replicaWrite;
     this.fence = fence;
     this.timeoutMs = operation.timeoutMs;
+    this.holdWaitMs = operation.holdWaitMs;
     this.contact = contact;
     this.#operation = operation;
   }

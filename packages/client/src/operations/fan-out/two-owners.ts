@@ -81,6 +81,7 @@ export class TwoOwners {
 /** An operation whose request goes to two owners. @typeParam R What a coordinator would answer. */
 export interface PairOwner<R> {
   readonly timeoutMs: number;
+  readonly holdWaitMs?: number | undefined;
   readonly bytes: number;
   answeredByTwo(verdict: PairVerdict<R>, nowMs: number): void;
 }
@@ -98,6 +99,7 @@ export interface Question<R> {
 /** The same request to two owners. */
 export class Pair<R> implements Divided {
   readonly timeoutMs: number;
+  readonly holdWaitMs: number | undefined;
   readonly bytes: number;
   readonly #owner: PairOwner<R>;
   readonly #compare: Question<R>['compare'];
@@ -110,6 +112,7 @@ export class Pair<R> implements Divided {
     { messages, compare }: Question<R>,
   ) {
     this.timeoutMs = owner.timeoutMs;
+    this.holdWaitMs = owner.holdWaitMs;
     this.bytes = owner.bytes;
     this.#owner = owner;
     this.#compare = compare;

@@ -4,6 +4,7 @@ import {
   ConsistencyLevel,
   costOfKeys,
   type HoldRequest,
+  type HoldResponse,
   type OperationResult,
   type PackedEntry,
   packKeys,
@@ -76,8 +77,8 @@ export interface HoldChange {
   readonly forCommit: boolean;
 }
 
-/** Begins or ends a hold (protocol rule *Holds*). */
-export class HoldCall extends Operation<void, object> {
+/** Begins or ends a hold (protocol rule *Holds*). Its result is how long a hold lasts, if the node tells that. */
+export class HoldCall extends Operation<number | undefined, HoldResponse> {
   readonly name = 'holdKeys';
   readonly kind = 'read';
   readonly hold: HoldRequest;
@@ -103,9 +104,11 @@ export class HoldCall extends Operation<void, object> {
     return 0;
   }
 
-  protected take({ hold }: OperationResult): object {
+  protected take({ hold }: OperationResult): HoldResponse {
     return answered(hold);
   }
 
-  protected decode(): void {}
+  protected decode({ lengthMs }: HoldResponse): number | undefined {
+    return lengthMs;
+  }
 }
