@@ -5,7 +5,6 @@ import { join } from 'node:path';
 import { afterAll, beforeAll, describe, expect, it, jest } from '@jest/globals';
 import { type LocalCluster, startLocalCluster } from '@kv/local-cluster';
 
-import { bugSeeds } from '../../../packages/simulator/src/bugs/bug-seeds.js';
 import { assembledFolder, copyBuiltPackages } from '../../../scripts/packages/assemble.mjs';
 import { packStandalone } from '../../../scripts/packages/standalone.mjs';
 import { expectBundled } from './bundles.js';
@@ -66,12 +65,15 @@ describe('the tarball of one package in an empty folder', () => {
   it('@kv/simulator plants a bug that replaces text, and catches it', async () => {
     const tarballs = packStandalone(['@kv/simulator'], { assembled, destination: scratch });
     const application = await emptyApplication();
-    const [profile, seed] = bugSeeds['late-ack-counted']!;
     const program = `
       import { bugNamed, runSeed } from '@kv/simulator';
       const bug = bugNamed('late-ack-counted');
-      const report = await runSeed(${seed}, { bug, profile: '${profile}', twice: false });
-      console.log(bug.replacements.length > 0, report.violationsByChecker[bug.checker] > 0);`;
+      let isCaught = false;
+      for (let seed = 1; seed <= 200 && !isCaught; seed += 1) {
+        const report = await runSeed(seed, { bug, profile: bug.profile, twice: false });
+        isCaught = report.violationsByChecker[bug.checker] > 0;
+      }
+      console.log(bug.replacements.length > 0, isCaught);`;
     try {
       await application.add(tarballs.map((file) => join(scratch, file)));
       expect(await application.run(process.execPath, ['--input-type=module', '-e', program])).toBe(

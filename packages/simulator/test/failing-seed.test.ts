@@ -3,8 +3,7 @@ import { join } from 'node:path';
 
 import { beforeAll, describe, expect, it } from '@jest/globals';
 
-import { bugSeeds } from '../src/bugs/bug-seeds.js';
-import { bugNamed, drawPlan } from '../src/index.js';
+import { bugNamed, drawPlan, type ProfileName } from '../src/index.js';
 
 interface Ended {
   readonly code: number;
@@ -24,17 +23,20 @@ function simulator(words: readonly string[]): Promise<Ended> {
 
 describe('a seed that fails, for a bug was planted', () => {
   const { name, checker } = bugNamed('no-write-back')!;
-  const [profile, from] = bugSeeds[name]!;
+  let profile: ProfileName;
   let ended: Ended;
   let lines: string[];
   let seed: number;
 
   beforeAll(async () => {
-    const words = `--bug ${name} --profile ${profile} --from ${from} --seeds 1 --once --workers 1 --shrink`;
+    const search = await simulator(['--bugs', '--bug', name]);
+    const found = /caught by \S+, seed (\d+) of (\S+)/.exec(search.stdout)!;
+    seed = Number(found[1]);
+    profile = found[2] as ProfileName;
+    const words = `--bug ${name} --profile ${profile} --from ${seed} --seeds 1 --once --workers 1 --shrink`;
     ended = await simulator(words.split(' '));
     lines = ended.stdout.split('\n');
-    seed = Number(/^seed (\d+) /m.exec(ended.stdout)?.[1]);
-  }, 240_000);
+  }, 600_000);
 
   it('is told with the checker that objects, and the line that replays it', () => {
     expect(ended.code).toBe(1);

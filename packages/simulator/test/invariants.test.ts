@@ -1,7 +1,17 @@
 import { expect, it } from '@jest/globals';
 
-import { bugSeeds } from '../src/bugs/bug-seeds.js';
 import { bugNamed, drawPlan, runPlan } from '../src/index.js';
+import { pairsToSearch } from '../src/runner/search-bug.js';
+
+/** Returns the first run in which the bug causes a defect. */
+async function runUntilDefect(name: string) {
+  const bug = { ...bugNamed(name)!, checker: 'defect' } as const;
+  for (const [profile, seed] of pairsToSearch(bug)) {
+    const result = await runPlan(drawPlan(seed, { profile }), { bug, readable: true });
+    if (result.violations.some(({ checker }) => checker === 'defect')) return result;
+  }
+  throw new Error(`the bug ${name} causes a defect in no seed`);
+}
 
 it.each([
   ['scan-from-one-replica', 'a page is merged from a read quorum'],
@@ -9,12 +19,9 @@ it.each([
 ])(
   'the bug %s breaks an invariant, which is logged and fails the run',
   async (name, invariant) => {
-    const [profile, seed] = bugSeeds[name]!;
-    const plan = drawPlan(seed, { profile });
-    const bug = { ...bugNamed(name)!, checker: 'defect' } as const;
-    const { violations, trace } = await runPlan(plan, { bug, readable: true });
+    const { violations, trace } = await runUntilDefect(name);
     expect(violations[0]).toMatchObject({ checker: 'defect', message: expect.stringContaining(invariant) });
     expect(trace.find(({ text }) => text.startsWith('error: '))?.text).toContain(invariant);
   },
-  60_000,
+  600_000,
 );

@@ -16,7 +16,7 @@ export interface DeliberateBug {
   readonly rule: string;
   /** The checker that must object. Another checker's objection, or a timeout, is not enough. */
   readonly checker: RunCheckerName;
-  /** A search tries the seeds of this profile. By default it takes all profiles in turn. */
+  /** A search tries the seeds of this profile. By default it takes that of the stored seed, or else all in turn. */
   readonly profile?: ProfileName;
   /** Is called for each start of a node, so that a bug can keep state. */
   readonly composition: () => NodeComposition;

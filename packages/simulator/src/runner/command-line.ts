@@ -11,7 +11,7 @@ import { type ProfileName, profileNames } from '../plan/profiles.js';
 import type { ScenesCommand } from '../scenes/run-scenes.js';
 import { sceneNames } from '../scenes/scenes.js';
 import { seedsOfFullRun } from './minimum.js';
-import { bugSeedsMax, profilesFor } from './search-bug.js';
+import { profilesFor, triesDefault } from './search-bug.js';
 
 /** The parsed command line of `sim`. */
 export interface Command {
@@ -30,7 +30,7 @@ export interface Command {
   readonly listBugs: boolean;
   /** With `--bugs`, the command shows that each of these deliberate bugs is caught. */
   readonly bugs: readonly DeliberateBug[] | undefined;
-  /** Renews the stored seeds that no longer catch their bugs. */
+  /** Stores the seeds that have caught the bugs, so that the next search begins with them. */
   readonly store: boolean;
   /** Runs each seed only once, without the check for determinism. */
   readonly once: boolean;
@@ -54,10 +54,10 @@ export const usage = `usage: npm run -s sim -- [options]
   --once        run each seed once only, without the check that a second run is the same
   --shrink      reduce the first failing seed to a minimal case
   --bug NAME    plant a deliberate bug, until a seed catches it
-  --bugs        show that the stored seed of every deliberate bug catches it, and passes without it; with --bug, only of that one
+  --bugs        search for a seed that catches each deliberate bug, and passes without it; with --bug, only for that one
   --quarter N   with --bugs: only every fourth bug, chosen by N modulo 4
-  --store       with --bugs: search a new seed for each stored one that misses, and write it into src/bugs/bug-seeds.ts
-  --tries N     with --bugs: seeds tried for each bug, at most (default 1, and ${bugSeedsMax} with --store)
+  --store       with --bugs: write the seeds into src/bugs/bug-seeds.ts, where the next search begins
+  --tries N     with --bugs: seeds tried for each bug, at most (default ${triesDefault})
   --list-bugs   print their names
   --workers N   processes (default 2)
 usage: npm run -s sim -- --scenes [options]
@@ -75,7 +75,7 @@ usage: npm run -s sim -- --against CHECKOUT [options]
   --only REGEX  of these seeds, only those whose situations match, as in slow-node-link.*getMany
   --bug NAME    plant a regression in today's client: ${clientRegressions.map(({ name }) => name).join(', ')}
   --table       also print the times and failures of both clients
-  --minutes N   start no further seed then
+  --minutes N   start no further play then, and list what is left
   --workers N   processes (default 2)
 The last line of the output is a summary as JSON.
 `;
@@ -96,7 +96,7 @@ export function readCommandLine(words: readonly string[]): Command {
       workers: { type: 'string', default: '2' },
       bug: { type: 'string' },
       bugs: { type: 'boolean', default: false },
-      tries: { type: 'string' },
+      tries: { type: 'string', default: String(triesDefault) },
       store: { type: 'boolean', default: false },
       'list-bugs': { type: 'boolean', default: false },
       once: { type: 'boolean', default: false },
@@ -122,10 +122,7 @@ export function readCommandLine(words: readonly string[]): Command {
     workers: whole('workers', values.workers, workerCounts),
     bug: values.bug,
     bugs: values.bugs ? bugs : undefined,
-    tries: whole('tries', values.tries ?? String(values.store ? bugSeedsMax : 1), {
-      least: 1,
-      most: bugSeedsMax,
-    }),
+    tries: whole('tries', values.tries, { least: 1, most: 10_000 }),
     store: values.store,
     listBugs: values['list-bugs'],
     once: values.once,

@@ -192,13 +192,23 @@ async function explainSeed({ profile, seed, violations }: SeedReport, command: C
 async function runBugs(command: Command, { workers, own }: Surroundings): Promise<number> {
   const startedMs = realPerformance.now();
   const print = (line: string): void => void own.stdout.write(`${line}\n`);
-  const { verdicts, failing } = await proveBugs(command, { run: (task) => workers.run(task), print });
-  for (const report of failing) print(tell(report, { ...command, bug: undefined }));
+  const verdicts = await proveBugs(command, {
+    run: (task) => workers.run(task),
+    print,
+    onFailure: (report) => print(tell(report, { ...command, bug: undefined, nodes: undefined })),
+  });
   if (command.store) storeSeeds(verdicts);
   const missed = verdicts.filter(({ pair }) => pair === undefined).map(({ bug }) => bug);
+  const tried = verdicts.reduce((sum, verdict) => sum + verdict.tried, 0);
   const seconds = Number(((realPerformance.now() - startedMs) / 1_000).toFixed(1));
   print(
-    JSON.stringify({ bugs: command.bugs?.length, caught: verdicts.length - missed.length, missed, seconds }),
+    JSON.stringify({
+      bugs: verdicts.length,
+      caught: verdicts.length - missed.length,
+      missed,
+      tried,
+      seconds,
+    }),
   );
-  return missed.length > 0 || failing.length > 0 ? exitCodes.failed : exitCodes.ok;
+  return missed.length > 0 ? exitCodes.failed : exitCodes.ok;
 }

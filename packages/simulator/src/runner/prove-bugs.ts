@@ -1,42 +1,51 @@
+import type { DeliberateBug } from '../bugs/deliberate-bug.js';
 import type { Command } from './command-line.js';
 import type { SeedReport } from './run-seed.js';
 import { type BugVerdict, type Run, searchBug, sharingSoundRuns } from './search-bug.js';
 
-export interface BugProof {
-  /** A proof that has ended at a miss has no verdicts on the remaining bugs. */
-  readonly verdicts: readonly BugVerdict[];
-  /** These runs fail without a planted bug, so they have found real faults. */
-  readonly failing: readonly SeedReport[];
+export interface ProofPorts {
+  readonly run: Run;
+  readonly print: (line: string) => void;
+  /** Is called once for each run that fails without a planted bug. */
+  readonly onFailure: (report: SeedReport) => void;
 }
 
-const adviceToRenew = `A change of the code can make a stored seed miss its bug. To renew all such seeds, run this and commit bug-seeds.ts:
-  npm run -s sim -- --bugs --store`;
+/** A long search reports its progress after this many seeds. */
+const missesPerLine = 20;
 
-/** Shows that each deliberate bug is caught. The first miss ends the proof, unless the seeds are being renewed. */
-export async function proveBugs(
-  { bugs = [], tries, store }: Pick<Command, 'bugs' | 'tries' | 'store'>,
-  { run, print }: { readonly run: Run; readonly print: (line: string) => void },
-): Promise<BugProof> {
-  const failing: SeedReport[] = [];
-  const sharedRun = sharingSoundRuns(run, (report) => failing.push(report));
-  const searches = new Map(bugs.map((bug) => [bug.name, searchBug(bug, sharedRun, { triesMax: tries })]));
-  const verdicts: BugVerdict[] = [];
-  while (searches.size > 0) {
-    const verdict = await Promise.race(searches.values());
-    searches.delete(verdict.bug);
-    verdicts.push(verdict);
-    print(sentenceOf(verdict));
-    if (verdict.pair === undefined && !store) {
-      // Another seed would only hide a real fault.
-      if (failing.length === 0) print(adviceToRenew);
-      break;
+/** Searches for all bugs at the same time, and prints each verdict as soon as it is known. */
+export function proveBugs(
+  { bugs = [], tries, workers }: Pick<Command, 'bugs' | 'tries' | 'workers'>,
+  { run, print, onFailure }: ProofPorts,
+): Promise<BugVerdict[]> {
+  const sharedRun = sharingSoundRuns(run);
+  const failures = new Set<SeedReport>();
+  let openSearches = bugs.length;
+
+  async function prove(bug: DeliberateBug): Promise<BugVerdict> {
+    const verdict = await searchBug(bug, sharedRun, {
+      triesMax: tries,
+      // The last searches share the workers that the others have left idle.
+      concurrency: () => Math.ceil(workers / openSearches),
+      onMiss: (tried) => {
+        if (tried < tries && (tried === 1 || tried % missesPerLine === 0))
+          print(`${bug.name}: not caught yet (${tried} of ${tries} tried)`);
+      },
+    });
+    openSearches -= 1;
+    print(`[${bugs.length - openSearches}/${bugs.length}] ${bug.name}: ${sentenceOf(verdict)}`);
+    if (verdict.failing !== undefined && !failures.has(verdict.failing)) {
+      failures.add(verdict.failing);
+      onFailure(verdict.failing);
     }
+    return verdict;
   }
-  return { verdicts, failing };
+
+  return Promise.all(bugs.map(prove));
 }
 
-function sentenceOf({ bug, checker, pair, tried }: BugVerdict): string {
-  return pair === undefined
-    ? `${bug}: MISSED by ${checker} (${tried} tried)`
-    : `${bug}: caught by ${checker}, seed ${pair[1]} of ${pair[0]} (${tried} tried), which passes without it`;
+function sentenceOf({ checker, pair, tried, failing }: BugVerdict): string {
+  if (failing !== undefined) return `seed ${failing.seed} of ${failing.profile} FAILS WITHOUT THE BUG too`;
+  if (pair === undefined) return `MISSED by ${checker} (${tried} tried)`;
+  return `caught by ${checker}, seed ${pair[1]} of ${pair[0]} (${tried} tried), which passes without it`;
 }

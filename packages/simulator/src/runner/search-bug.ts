@@ -8,57 +8,71 @@ import type { SeedTask } from './worker.adapter.js';
 export interface BugVerdict {
   readonly bug: string;
   readonly checker: string;
-  /** The run that catches the bug, or undefined if none of those tried does. */
+  /** The run that catches the bug and passes without it, or undefined if the search has found none. */
   readonly pair: Pair | undefined;
   /** The number of seeds tried, including the one that catches the bug. */
   readonly tried: number;
+  /** The run that ended the search because it also fails without the bug. It has found a real fault. */
+  readonly failing?: SeedReport;
 }
 
 export type Run = (task: SeedTask) => Promise<SeedReport>;
 
-/** The search for a new seed gives up if this many seeds do not show the bug. */
-export const bugSeedsMax = 200;
+export interface SearchOptions {
+  readonly triesMax: number;
+  /** Returns how many seeds to run at the same time. The verdict does not depend on it. */
+  readonly concurrency: () => number;
+  /** Is called after each seed that misses the bug, with the number of seeds tried so far. */
+  readonly onMiss: (tried: number) => void;
+}
 
-/**
- * Looks for a seed under which the bug's checker objects, and which passes without the bug. It tries the
- * stored pair first, and then other seeds of the bug's profiles.
- * @param triesMax The most seeds to try.
- */
+/** By default, a search gives up if this many seeds do not show the bug. */
+export const triesDefault = 200;
+
+/** Looks for the first run in which the bug's checker objects, and checks that it passes without the bug. */
 export async function searchBug(
   bug: DeliberateBug,
   run: Run,
-  { triesMax }: { readonly triesMax: number },
+  { triesMax, concurrency, onMiss }: SearchOptions,
 ): Promise<BugVerdict> {
   const { name, checker } = bug;
-  let tried = 0;
-  const stored = bugSeeds[name];
-  const others = pairsInTurn(profilesFor(bug), { count: bugSeedsMax, from: 1 });
-  for (const pair of (stored === undefined ? others : [stored, ...others]).slice(0, triesMax)) {
-    const [profile, seed] = pair;
-    tried += 1;
-    const task: SeedTask = { profile, seed, nodes: undefined, bug: name, twice: false };
-    if (!catches(await run(task), bug)) continue;
-    const sound = await run({ ...task, bug: undefined });
-    if (sound.violations.length === 0) return { bug: name, checker, pair, tried };
+  const taskOf = ([profile, seed]: Pair): SeedTask => {
+    return { profile, seed, nodes: undefined, bug: name, twice: false };
+  };
+  const pairs = pairsToSearch(bug, triesMax);
+  const runs: Promise<SeedReport>[] = [];
+  for (const [index, pair] of pairs.entries()) {
+    // The first pair usually catches the bug, so it runs alone.
+    const end = index === 0 ? 1 : index + concurrency();
+    runs.push(...pairs.slice(runs.length, end).map((each) => run(taskOf(each))));
+    const tried = index + 1;
+    if (!catches(await runs[index]!, bug)) {
+      onMiss(tried);
+      continue;
+    }
+    const sound = await run({ ...taskOf(pair), bug: undefined });
+    return sound.violations.length === 0
+      ? { bug: name, checker, pair, tried }
+      : { bug: name, checker, pair: undefined, tried, failing: sound };
   }
-  return { bug: name, checker, pair: undefined, tried };
+  return { bug: name, checker, pair: undefined, tried: pairs.length };
 }
 
-/**
- * Caches the runs without a bug, because one seed often catches many bugs.
- * @param onFailure Receives each such run that fails, because it has found a real fault.
- */
-export function sharingSoundRuns(run: Run, onFailure?: (report: SeedReport) => void): Run {
+/** Returns the runs that may show the bug: its stored pair if it has one, and then seeds of its profiles. */
+export function pairsToSearch(bug: DeliberateBug, count = triesDefault): Pair[] {
+  const stored = bugSeeds[bug.name];
+  const pairs = pairsInTurn(profilesFor(bug), { count, from: 1 });
+  if (stored === undefined) return pairs;
+  return [stored, ...pairs.filter((pair) => pair.join() !== stored.join())].slice(0, count);
+}
+
+/** Caches the runs without a bug, because one seed often catches many bugs. */
+export function sharingSoundRuns(run: Run): Run {
   const sound = new Map<string, Promise<SeedReport>>();
-  const runSound: Run = async (task) => {
-    const report = await run(task);
-    if (report.violations.length > 0) onFailure?.(report);
-    return report;
-  };
   return (task) => {
     if (task.bug !== undefined) return run(task);
     const name = `${task.profile} ${task.seed}`;
-    const report = sound.get(name) ?? runSound(task);
+    const report = sound.get(name) ?? run(task);
     sound.set(name, report);
     return report;
   };
@@ -68,6 +82,6 @@ export function catches({ violationsByChecker }: SeedReport, { checker }: Delibe
   return (violationsByChecker[checker] ?? 0) > 0;
 }
 
-export function profilesFor({ profile }: DeliberateBug): readonly ProfileName[] {
+export function profilesFor({ name, profile = bugSeeds[name]?.[0] }: DeliberateBug): readonly ProfileName[] {
   return profile === undefined ? profileNames : [profile];
 }
