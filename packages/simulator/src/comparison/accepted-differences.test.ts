@@ -12,3 +12,10 @@ it('each accepted difference has a reason, and is named in the newest section of
   );
   expect(unexplained).toEqual([]);
 });
+
+it('each accepted difference has a finite upper bound', () => {
+  const unbounded = acceptedDifferences.filter(
+    ({ upperBound: { factor, plus } }) => !Number.isFinite(factor + plus),
+  );
+  expect(unbounded).toEqual([]);
+});

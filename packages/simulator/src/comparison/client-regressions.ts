@@ -3,15 +3,18 @@ import type { Replacement } from '../bugs/seams.js';
 /** A change that leaves the client correct but makes it worse. It is planted to prove that the comparison reports it. */
 export interface ClientRegression {
   readonly name: string;
-  /** The comparison reports the regression in this seed of its default run. */
-  readonly seed: number;
+  /** Matches the situations in which the regression is likely to show. */
+  readonly situations: RegExp;
   readonly replacements: readonly Replacement[];
 }
+
+/** A get at `one` depends on a single node, and between near nodes no round trip hides its delay. */
+const failoversOfSingleGets = /^failovers\/(lan|one-zone|zones)\/.*get-one/;
 
 export const clientRegressions: readonly ClientRegression[] = [
   {
     name: 'no-hedges',
-    seed: 8,
+    situations: failoversOfSingleGets,
     replacements: [
       {
         file: 'client/operations/kinds/read.js',
@@ -22,7 +25,7 @@ export const clientRegressions: readonly ClientRegression[] = [
   },
   {
     name: 'doubled-backoff',
-    seed: 8,
+    situations: failoversOfSingleGets,
     replacements: [
       {
         file: 'client/operations/lifecycle/backoff.js',

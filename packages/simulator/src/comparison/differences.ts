@@ -1,15 +1,21 @@
 import type { Row, SceneReport } from '../scenes/report.js';
 
-/** A figure in which today's client is clearly worse than the other. */
-export interface Difference {
+/** One figure, as both clients have measured it. */
+export interface Measurement {
   /** Names the figure, as in `get during, mean ms`. */
   readonly figure: string;
   readonly today: number;
   readonly other: number;
 }
 
+/** A figure in which today's client is clearly worse than the other. */
+export interface Difference extends Measurement {
+  /** Today's figure divided by the largest tolerated one. It ranks figures that have different units. */
+  readonly excess: number;
+}
+
 /** A figure may exceed that of the other client by this factor, plus this much in its own unit. */
-interface Tolerance {
+export interface Tolerance {
   readonly factor: number;
   readonly plus: number;
 }
@@ -29,19 +35,19 @@ export function differencesOf(today: SceneReport, other: SceneReport): Differenc
   // A client that sends less only because it gives up is not the better one.
   if (failsMore(other.rows, today.rows)) return ofRows;
   const traffic = { figure: 'kB between zones', today: kilobytesOf(today), other: kilobytesOf(other) };
-  return exceeds(traffic, trafficTolerance) ? [...ofRows, traffic] : ofRows;
+  return [...ofRows, ...ifExceeding(traffic, trafficTolerance)];
+}
+
+export function describeDifference({ figure, today, other }: Measurement): string {
+  return `${figure}: ${today} today, and ${other} with the other client`;
 }
 
 function differencesOfRow(today: Row, other: Row): Difference[] {
   // A client that is quick only because it gives up is not the better one.
   if (failsMore([other], [today])) return [];
   const compare = (unit: string, tolerance: Tolerance, of: (row: Row) => number): Difference[] => {
-    const difference = {
-      figure: `${today.kind} ${today.phase}, ${unit}`,
-      today: of(today),
-      other: of(other),
-    };
-    return exceeds(difference, tolerance) ? [difference] : [];
+    const figure = `${today.kind} ${today.phase}, ${unit}`;
+    return ifExceeding({ figure, today: of(today), other: of(other) }, tolerance);
   };
   return [
     ...compare('% failed', failureTolerance, (row) => failedPercentOf([row])),
@@ -54,8 +60,17 @@ function failsMore(rows: readonly Row[], than: readonly Row[]): boolean {
   return exceeds({ today: failedPercentOf(rows), other: failedPercentOf(than) }, failureTolerance);
 }
 
-function exceeds({ today, other }: Omit<Difference, 'figure'>, { factor, plus }: Tolerance): boolean {
-  return today > factor * other + plus;
+function ifExceeding(measurement: Measurement, tolerance: Tolerance): Difference[] {
+  const excess = measurement.today / toleratedBeside(measurement.other, tolerance);
+  return excess > 1 ? [{ ...measurement, excess }] : [];
+}
+
+export function exceeds({ today, other }: Omit<Measurement, 'figure'>, tolerance: Tolerance): boolean {
+  return today > toleratedBeside(other, tolerance);
+}
+
+function toleratedBeside(other: number, { factor, plus }: Tolerance): number {
+  return factor * other + plus;
 }
 
 function failedPercentOf(rows: readonly Row[]): number {

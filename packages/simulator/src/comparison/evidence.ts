@@ -4,7 +4,7 @@
  * far more than one without a difference. If chance makes a client the worse in a third of the timings, it
  * passes this test less than once in 10,000 times.
  */
-import type { Difference } from './differences.js';
+import type { Difference, Measurement } from './differences.js';
 
 const points = { worse: 1, same: -1, better: -4 };
 const confirmedScore = 11;
@@ -31,7 +31,7 @@ export class Evidence {
   }
 
   /** The mean of the timings that have shown the difference. */
-  get difference(): Difference {
+  get difference(): Measurement {
     const mean = (client: 'today' | 'other'): number =>
       Math.round(this.#differences.reduce((sum, each) => sum + each[client], 0) / this.#differences.length);
     return { figure: this.#figure, today: mean('today'), other: mean('other') };

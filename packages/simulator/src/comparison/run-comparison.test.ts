@@ -8,11 +8,12 @@ import { loadGateway } from '../scenes/load-gateway.adapter.js';
 import { layouts } from '../scenes/scenes.js';
 import { loadClient } from './load-client.adapter.js';
 import { playSituation } from './play-situation.js';
-import { type ComparisonCommand, type ComparisonPorts, runComparison } from './run-comparison.js';
+import { type ComparisonCommand, runComparison } from './run-comparison.js';
+import type { ComparisonPorts } from './seed-comparison.js';
 import { describeSituation, drawSituation, type Situation } from './situation.js';
 
 async function compare(ports: Partial<ComparisonPorts>, command: Partial<ComparisonCommand> = {}) {
-  let output = '';
+  const lines: string[] = [];
   const summary = await runComparison(
     { against: '../old', seeds: [7], table: false, minutes: 0, workers: 1, ...command },
     {
@@ -20,10 +21,11 @@ async function compare(ports: Partial<ComparisonPorts>, command: Partial<Compari
       playOther: gets(),
       acceptedDifferences: [],
       elapsedMs: () => 0,
-      print: (line) => (output += line),
+      print: (line) => lines.push(line),
       ...ports,
     },
   );
+  const output = lines.filter((line) => !line.startsWith('played ')).join('\n');
   return { ...summary, output };
 }
 
@@ -45,6 +47,10 @@ function gets({
   });
   return () =>
     Promise.resolve({ ...reportOfLostScene(''), defects: [], bytesBetweenZones, rows: rowsOf(samples) });
+}
+
+function accepting(pattern: RegExp) {
+  return [{ pattern, upperBound: { factor: 8, plus: 100 }, reason: '', changelog: '' }];
 }
 
 describe('a comparison', () => {
@@ -84,7 +90,7 @@ describe('a comparison', () => {
       { playToday: ({ timing }) => gets(timing % 2 === 0 ? { failed: 50 } : { tookMs: 900 })() },
     ],
   ])('does not report %s', async (_, ports) => {
-    expect(await compare(ports)).toMatchObject({ compared: 1, reported: [], output: '' });
+    expect(await compare(ports)).toMatchObject({ played: 1, reported: [], output: '' });
   });
 
   it.each([
@@ -107,7 +113,7 @@ describe('a comparison', () => {
   });
 
   it('passes an accepted difference, but no other difference of the same seed', async () => {
-    const acceptedDifferences = [{ pattern: /, syncs .*: get after, \w+ ms/, reason: '', changelog: '' }];
+    const acceptedDifferences = accepting(/, syncs .*: get after, \w+ ms/);
     const slower = await compare({ acceptedDifferences, playToday: gets({ tookMs: 900 }) });
     expect(slower).toMatchObject({ reported: [], accepted: [7] });
     const failing = await compare({ acceptedDifferences, playToday: gets({ tookMs: 900, failed: 9 }) });
@@ -116,14 +122,49 @@ describe('a comparison', () => {
 
   it('plays no second timing for an accepted difference', async () => {
     const playToday = jest.fn(gets({ tookMs: 900 }));
-    await compare({ acceptedDifferences: [{ pattern: / ms: /, reason: '', changelog: '' }], playToday });
+    await compare({ acceptedDifferences: accepting(/ ms: /), playToday });
     expect(playToday).toHaveBeenCalledTimes(1);
   });
 
-  it('starts no seed after its time limit, and counts those that are left', async () => {
-    let nowMs = 0;
-    const result = await compare({ elapsedMs: () => (nowMs += 25_000) }, { seeds: [1, 2, 3], minutes: 1 });
-    expect(result).toMatchObject({ compared: 2, skipped: 1 });
+  it('reports an accepted difference that exceeds its upper bound', async () => {
+    const result = await compare({
+      acceptedDifferences: accepting(/ ms: /),
+      playToday: gets({ tookMs: 901 }),
+    });
+    expect(result).toMatchObject({ reported: [7], accepted: [] });
+  });
+
+  /** Each play takes a second. Seed 2 is equal, and the others are worse, in the order 3, 4, 1. */
+  async function compareWithin(seconds: number) {
+    const plays: number[] = [];
+    const playToday: ComparisonPorts['playToday'] = ({ seed }) => {
+      plays.push(seed);
+      return gets([{ tookMs: 200 }, {}, { failed: 9 }, { tookMs: 900 }][seed - 1])();
+    };
+    const elapsedMs = () => plays.length * 1_000;
+    return {
+      plays,
+      ...(await compare({ playToday, elapsedMs }, { seeds: [1, 2, 3, 4], minutes: seconds / 60 })),
+    };
+  }
+
+  it('plays each seed once, and then replays the largest differences first', async () => {
+    const { plays, output, ...summary } = await compareWithin(60);
+    expect(plays).toEqual([1, 2, 3, 4, ...[3, 4, 1].flatMap((seed) => Array<number>(10).fill(seed))]);
+    expect(summary).toEqual({ played: 4, unplayed: 0, undecided: [], reported: [1, 3, 4], accepted: [] });
+    expect(output).not.toContain('skipped');
+  });
+
+  it('says which differences it had no time to replay', async () => {
+    const { output, ...summary } = await compareWithin(15);
+    expect(summary).toMatchObject({ played: 4, reported: [3], undecided: [4, 1] });
+    expect(output).toMatch(/^skipped: .* seed 4 .*\n.*mean ms: 900 today.*\n.* --from 4 --seeds 1/m);
+  });
+
+  it('says how many seeds it had no time to play', async () => {
+    const { output, ...summary } = await compareWithin(3);
+    expect(summary).toMatchObject({ played: 3, unplayed: 1, reported: [], undecided: [3, 1] });
+    expect(output).toContain('skipped: the time ran out, so 1 of 4 seeds were not played, from seed 4 on');
   });
 
   it('refuses a folder that is no checkout', async () => {
@@ -185,7 +226,7 @@ describe('in the simulator, beside a killed node', () => {
       options,
       { ...ports, random: createSeededRandom(9) },
     ]);
-    expect(result).toMatchObject({ compared: 1, reported: [] });
+    expect(result).toMatchObject({ played: 1, reported: [] });
   });
 
   it('a client that reads from all replicas is reported', async () => {

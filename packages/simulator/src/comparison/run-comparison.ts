@@ -1,8 +1,5 @@
-import { type SceneReport, tableOf } from '../scenes/report.js';
-import type { AcceptedDifference } from './accepted-differences.js';
-import { type Difference, differencesOf } from './differences.js';
-import { Evidence } from './evidence.js';
-import { describeSituation, drawSituation } from './situation.js';
+import { describeDifference } from './differences.js';
+import { type ComparisonPorts, SeedComparison } from './seed-comparison.js';
 
 /** The parsed command line of `sim --against`. */
 export interface ComparisonCommand {
@@ -12,117 +9,106 @@ export interface ComparisonCommand {
   readonly bug?: string | undefined;
   readonly seeds: readonly number[];
   readonly table: boolean;
-  /** No further seed starts after this time. With 0 there is no limit. */
+  /** No further play starts after this time. With 0 there is no limit. */
   readonly minutes: number;
   readonly workers: number;
 }
 
-export interface SituationTask {
-  readonly seed: number;
-  readonly timing: number;
-}
-
-export interface ComparisonPorts {
-  readonly playToday: (task: SituationTask) => Promise<SceneReport>;
-  readonly playOther: (task: SituationTask) => Promise<SceneReport>;
-  readonly acceptedDifferences: readonly AcceptedDifference[];
-  readonly elapsedMs: () => number;
-  readonly print: (line: string) => void;
-}
-
 export interface ComparisonSummary {
-  readonly compared: number;
+  /** Counts the seeds that were played at least once. */
+  readonly played: number;
   /** Counts the seeds for which no time was left. */
-  readonly skipped: number;
+  readonly unplayed: number;
+  /** These seeds have shown a difference, and no time was left to confirm or dismiss it. */
+  readonly undecided: number[];
   readonly reported: number[];
   /** These seeds have shown an accepted difference, and no other one was confirmed. */
   readonly accepted: number[];
 }
 
-/** A difference that is still open after so many timings is dismissed. */
-const timingsMax = 30;
+/** The first plays report their progress after this many seeds. */
+const seedsPerLine = 10;
 
-interface Verdict {
-  readonly problems: readonly string[];
-  readonly hasAcceptedDifference?: boolean;
-}
-
-/** Plays the situation of each seed with both clients, and prints where today's is clearly worse. */
+/**
+ * Plays the situation of each seed with both clients, and prints where today's is clearly worse. Replays cost far
+ * more than first plays, so they wait until each seed has been played, and begin with the largest difference.
+ */
 export async function runComparison(
   command: ComparisonCommand,
   ports: ComparisonPorts,
 ): Promise<ComparisonSummary> {
-  const { against, bug, seeds, minutes, workers } = command;
-  const waiting = [...seeds];
-  const reported: number[] = [];
-  const accepted: number[] = [];
+  const { minutes, workers } = command;
+  const all = command.seeds.map((seed) => new SeedComparison(seed, ports, command));
+  const inState = (state: SeedComparison['state']) => all.filter((each) => each.state === state);
+  const hasTime = (): boolean => minutes === 0 || ports.elapsedMs() < minutes * 60_000;
 
-  async function compare(seed: number): Promise<void> {
-    const { problems, hasAcceptedDifference = false } = await judge(seed, command, ports);
-    if (problems.length === 0) {
-      if (hasAcceptedDifference) accepted.push(seed);
-      return;
-    }
-    reported.push(seed);
-    const planted = bug === undefined ? '' : ` --bug ${bug}`;
-    const replay = `replay: npm run -s sim -- --against ${against}${planted} --from ${seed} --seeds 1 --table`;
-    ports.print(
-      [`seed ${seed}: ${describeSituation(drawSituation(seed))}`, ...problems, replay].join('\n  '),
-    );
+  async function playInOrder(waiting: SeedComparison[], play: (each: SeedComparison) => Promise<void>) {
+    const work = async (): Promise<void> => {
+      while (waiting.length > 0 && hasTime()) {
+        const comparison = waiting.shift()!;
+        await play(comparison);
+        if (comparison.problems.length > 0) ports.print(reportOf(comparison, command));
+      }
+    };
+    await Promise.all(Array.from({ length: workers }, work));
   }
 
-  async function work(): Promise<void> {
-    while (waiting.length > 0 && (minutes === 0 || ports.elapsedMs() < minutes * 60_000))
-      await compare(waiting.shift()!);
-  }
+  let played = 0;
+  await playInOrder(inState('unplayed'), async (comparison) => {
+    await comparison.playNextTiming();
+    played += 1;
+    if (played % seedsPerLine === 0 || played === all.length)
+      ports.print(`played ${played} of ${all.length} seeds; ${inState('undecided').length} need replays`);
+  });
 
-  await Promise.all(Array.from({ length: workers }, work));
-  for (const list of [reported, accepted]) list.sort((a, b) => a - b);
-  return { compared: seeds.length - waiting.length, skipped: waiting.length, reported, accepted };
-}
+  await playInOrder(inState('undecided').sort(largestFirst), async (comparison) => {
+    do await comparison.playNextTiming();
+    while (comparison.state === 'undecided' && hasTime());
+  });
 
-/**
- * Plays timings until each difference of the first one is confirmed or dismissed. An accepted difference
- * costs no further timing.
- */
-async function judge(
-  seed: number,
-  { table }: ComparisonCommand,
-  { playToday, playOther, acceptedDifferences, print }: ComparisonPorts,
-): Promise<Verdict> {
-  const situation = describeSituation(drawSituation(seed));
-  const isAccepted = (difference: Difference): boolean =>
-    acceptedDifferences.some(({ pattern }) =>
-      pattern.test(`${situation}: ${describeDifference(difference)}`),
-    );
-  let hasAcceptedDifference = false;
-  let suspects: Evidence[] = [];
-  for (let timing = 0; timing < timingsMax; timing += 1) {
-    const today = await playToday({ seed, timing });
-    const other = await playOther({ seed, timing });
-    if (table) {
-      print(`seed ${seed}, timing ${timing}: ${situation}`);
-      print(`${tableOf("today's client", today)}\n${tableOf('the other client', other)}`);
-    }
-    if (today.defects.length > 0) return { problems: [`today's client met a defect: ${today.defects[0]}`] };
-    if (other.rows.length === 0)
-      return { problems: [`the other client could not be measured: ${other.defects[0]}`] };
-
-    const differences = differencesOf(today, other);
-    hasAcceptedDifference ||= differences.some(isAccepted);
-    const worse = differences.filter((difference) => !isAccepted(difference));
-    const better = differencesOf(other, today);
-    if (timing === 0) suspects = worse.map(({ figure }) => new Evidence(figure));
-    for (const evidence of suspects) evidence.add({ worse, better });
-    if (suspects.every(({ verdict }) => verdict !== 'open')) break;
-  }
-  const confirmed = suspects.filter(({ verdict }) => verdict === 'confirmed');
+  const left = { unplayed: inState('unplayed'), undecided: inState('undecided').sort(largestFirst) };
+  for (const line of linesOnSkipped(left, command)) ports.print(line);
   return {
-    problems: confirmed.map(({ difference }) => describeDifference(difference)),
-    hasAcceptedDifference,
+    played,
+    unplayed: left.unplayed.length,
+    undecided: seedsOf(left.undecided),
+    reported: seedsOf(all.filter(({ problems }) => problems.length > 0)),
+    accepted: seedsOf(all.filter((each) => each.hasAcceptedDifference && each.problems.length === 0)),
   };
 }
 
-function describeDifference({ figure, today, other }: Difference): string {
-  return `${figure}: ${today} today, and ${other} with the other client`;
+function largestFirst(a: SeedComparison, b: SeedComparison): number {
+  return b.largestDifference!.excess - a.largestDifference!.excess;
+}
+
+function reportOf({ seed, situation, problems }: SeedComparison, command: ComparisonCommand): string {
+  return [`seed ${seed}: ${situation}`, ...problems, replayLine(seed, command)].join('\n  ');
+}
+
+function linesOnSkipped(
+  { unplayed, undecided }: Record<'unplayed' | 'undecided', readonly SeedComparison[]>,
+  command: ComparisonCommand,
+): string[] {
+  const lines = undecided.map(({ seed, largestDifference }) =>
+    [
+      `skipped: the time ran out before seed ${seed} was replayed often enough to tell a regression from chance`,
+      `its first play had ${describeDifference(largestDifference!)}`,
+      replayLine(seed, command),
+    ].join('\n  '),
+  );
+  if (unplayed.length === 0) return lines;
+  const count = `${unplayed.length} of ${command.seeds.length} seeds`;
+  return [
+    ...lines,
+    `skipped: the time ran out, so ${count} were not played, from seed ${unplayed[0]!.seed} on`,
+  ];
+}
+
+function replayLine(seed: number, { against, bug }: ComparisonCommand): string {
+  const planted = bug === undefined ? '' : ` --bug ${bug}`;
+  return `replay: npm run -s sim -- --against ${against}${planted} --from ${seed} --seeds 1 --table`;
+}
+
+function seedsOf(comparisons: readonly SeedComparison[]): number[] {
+  return comparisons.map(({ seed }) => seed);
 }

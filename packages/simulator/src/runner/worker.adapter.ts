@@ -2,7 +2,7 @@
 import { bugNamed } from '../bugs/bug-table.js';
 import { type ClientSource, loadClient } from '../comparison/load-client.adapter.js';
 import { playSituation } from '../comparison/play-situation.js';
-import type { SituationTask } from '../comparison/run-comparison.js';
+import type { SituationTask } from '../comparison/seed-comparison.js';
 import { drawSituation } from '../comparison/situation.js';
 import type { ProfileName } from '../plan/profiles.js';
 import { loadGateway } from '../scenes/load-gateway.adapter.js';
