@@ -54,6 +54,7 @@ export class Probes {
 
   /** Runs puts through `putMany`, or deletes through `deleteMany`. Returns the failures. */
   runAsOneCall(probes: readonly Probe[], client: SimulatedClient): Promise<Failure[]> {
+    if (this.areOff) return this.run(probes);
     return client.runAsOneCall(probes.map((probe) => this.#operationOf(probe)));
   }
 
