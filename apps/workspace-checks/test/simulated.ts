@@ -1,6 +1,6 @@
 /** Helpers for tests that run in a simulated cluster, on virtual time. */
 import type { KvClient } from '@kv/client';
-import { simulate } from '@kv/simulator';
+import { simulateDrawn as simulate } from '@kv/simulator';
 
 export type World = Parameters<Parameters<typeof simulate>[0]['scenario']>[0];
 

@@ -18,6 +18,7 @@ export type { TraceLine } from './world/trace.js';
 export { type DrawOptions, drawPlan } from './plan/draw-plan.js';
 export type { ClientPlan, ClusterPlan, Plan, PlannedFault, PlannedOperation } from './plan/plan.js';
 export { runPlan, type RunOptions, type RunResult } from './runner/run-plan.js';
+export { simulateDrawn } from './simulate/simulate.js';
 export { runSeed, type SeedOptions, type SeedReport } from './runner/run-seed.js';
 export type { RunCheckerName, RunViolation } from './runner/run-violation.js';
 export { shrinkRun } from './shrink/shrink-run.js';

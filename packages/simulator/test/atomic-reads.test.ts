@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { simulate, type Surroundings } from '../src/simulate/simulate.js';
+import { simulateDrawn as simulate, type Surroundings } from '../src/simulate/simulate.js';
 import { atomically } from './ring-writers.js';
 
 async function run<Result>(

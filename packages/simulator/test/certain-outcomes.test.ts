@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { simulate, type Surroundings } from '../src/index.js';
+import { simulateDrawn as simulate, type Surroundings } from '../src/index.js';
 
 const range = (length: number) => Array.from({ length }, (_, index) => index);
 

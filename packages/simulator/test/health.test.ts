@@ -1,7 +1,7 @@
 import { describe, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
-import { simulate, type Surroundings, testCluster } from '../src/index.js';
+import { simulateDrawn as simulate, type Surroundings, testCluster } from '../src/index.js';
 
 const healthy = { canRead: true, canWrite: true, reason: undefined };
 const down = (reason: RegExp) => ({ canRead: false, canWrite: false, reason: expect.stringMatching(reason) });

@@ -4,7 +4,7 @@ import type { KvError } from '@kv/errors';
 import { compareVersions } from '@kv/hlc';
 import { createSeededRandom } from '@kv/testing';
 
-import { simulate, type Surroundings, testCluster } from '../src/index.js';
+import { simulateDrawn as simulate, type Surroundings, testCluster } from '../src/index.js';
 import { SceneCluster } from '../src/scenes/scene-cluster.js';
 import { layouts } from '../src/scenes/scenes.js';
 

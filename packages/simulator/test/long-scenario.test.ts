@@ -1,6 +1,6 @@
 import { expect, it } from '@jest/globals';
 
-import { simulate } from '../src/index.js';
+import { simulateDrawn as simulate } from '../src/index.js';
 
 it('a simulation without faults keeps serving while a session of one hour expires', async () => {
   const { result } = await simulate({

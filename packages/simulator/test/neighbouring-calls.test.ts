@@ -3,7 +3,7 @@ import { describe, expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 import type { KvError } from '@kv/errors';
 
-import { simulate } from '../src/index.js';
+import { simulateDrawn as simulate } from '../src/index.js';
 import type { Machine } from '../src/machines/machine.js';
 import { SceneCluster } from '../src/scenes/scene-cluster.js';
 import { layouts } from '../src/scenes/scenes.js';

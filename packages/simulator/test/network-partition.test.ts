@@ -2,7 +2,7 @@
 import { expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
-import { simulate } from '../src/index.js';
+import { simulateDrawn as simulate } from '../src/index.js';
 
 /** Tries each kind of operation on a key of its own, and returns the names of those that succeed. */
 async function succeeding(kv: KvClient, side: string): Promise<string[]> {

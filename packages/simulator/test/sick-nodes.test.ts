@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { simulate, type Surroundings } from '../src/index.js';
+import { simulateDrawn as simulate, type Surroundings } from '../src/index.js';
 
 const ids = ['a', 'b', 'c'];
 const faults: Record<string, (surroundings: Surroundings, index: number) => unknown> = {

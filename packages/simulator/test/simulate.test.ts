@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { simulate } from '../src/index.js';
+import { simulateDrawn as simulate } from '../src/index.js';
 
 describe('a simulation', () => {
   const options = { nodes: 3, seed: 11 } as const;

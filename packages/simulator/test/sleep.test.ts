@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
-import { simulate } from '../src/index.js';
+import { simulateDrawn as simulate } from '../src/index.js';
 
 const hourMs = 3_600_000;
 

@@ -1,7 +1,7 @@
 import { expect, it } from '@jest/globals';
 import type { KvClient } from '@kv/client';
 
-import { simulate, type Surroundings } from '../src/index.js';
+import { simulateDrawn as simulate, type Surroundings } from '../src/index.js';
 
 const transfer = (kv: KvClient) =>
   kv.transaction(async (tx) => {

@@ -1,7 +1,7 @@
 /** Operations that wait for an absent node are no load (protocol rules *Work limit* and *Window*). */
 import { expect, it } from '@jest/globals';
 
-import { simulate, type Surroundings } from '../src/index.js';
+import { simulateDrawn as simulate, type Surroundings } from '../src/index.js';
 
 /** Begins an operation after each pause for six seconds. Returns the messages of the errors, and the longest latency. */
 async function steadily(

@@ -1,6 +1,6 @@
 import { describe, expect, it } from '@jest/globals';
 
-import { simulate } from '../src/index.js';
+import { simulateDrawn as simulate } from '../src/index.js';
 
 describe('updates in a simulation', () => {
   it('a touch never undoes a delete that it races', async () => {

@@ -1,7 +1,7 @@
 /** What goes on and what stops in a cluster of nine nodes, while two owners of one replica set are down. */
 import { expect, test } from '@jest/globals';
 import { KvError } from '@kv/client';
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import type { RawClient } from '../raw-client.js';
 import { codeOf } from '../stage.js';

@@ -1,6 +1,6 @@
 import { expect, test } from '@jest/globals';
 import { type KvClient, KvError, type PutIfOptions } from '@kv/client';
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import type { GatewayOptions } from '../../src/index.js';
 import { type SimulatedGateway, startSimulatedGateway } from './simulated-gateway.js';

@@ -1,6 +1,6 @@
 /** Connections at two gateways that count their requests on the same few keys. All times are virtual. */
 import { beforeAll, expect, jest, test } from '@jest/globals';
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import { LuaLoader } from '../../src/lua/lua.js';
 import type { Word } from '../raw-client.js';

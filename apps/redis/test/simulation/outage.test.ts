@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import type { GatewayOptions } from '../../src/index.js';
 import { codeOf } from '../stage.js';

@@ -1,7 +1,7 @@
 /** Connections of one gateway that pipeline their commands on the same few keys. All times are virtual. */
 import { expect, test } from '@jest/globals';
 import { KvError } from '@kv/client';
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import type { RawClient } from '../raw-client.js';
 import { type SimulatedGateway, startSimulatedGateway } from './simulated-gateway.js';

@@ -1,6 +1,6 @@
 /** Runs two gateways under load on simulated nodes with their faults, and adds outages that are longer than the gateways' own limits. */
 import { KvError } from '@kv/client';
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import type { Client } from '../../src/ports.js';
 import type { RawClient } from '../raw-client.js';

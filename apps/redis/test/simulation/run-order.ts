@@ -1,5 +1,5 @@
 /** Runs pipelining connections at two gateways, on a healthy cluster or with the simulator's faults. */
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import type { Client } from '../../src/ports.js';
 import { refusalOfOldNode } from '../old-node.js';

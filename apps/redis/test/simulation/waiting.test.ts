@@ -1,5 +1,5 @@
 import { expect, test } from '@jest/globals';
-import { simulate, type Surroundings } from '@kv/simulator';
+import { simulateDrawn as simulate, type Surroundings } from '@kv/simulator';
 
 import { type GatewayOptions, startGateway } from '../../src/index.js';
 import { heldBytesMax, pipelinedKeysMax, publishWaitMs } from '../../src/limits.js';

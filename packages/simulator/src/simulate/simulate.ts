@@ -1,11 +1,13 @@
 import type { AnyEncoding, KvClient, KvClientOptions } from '@kv/client';
+import { defaults } from '@kv/node';
+import type { Durability } from '@kv/storage';
 import { createSeededRandom, type SeededRandom } from '@kv/testing';
 
 import type { FaultKind } from '../faults/fault-kinds.js';
 import { connectClient } from '../machines/connect-client.js';
 import { createSimulatedCluster, type SimulatedCluster } from '../machines/simulated-cluster.js';
 import { type DrawOptions, drawPlan } from '../plan/draw-plan.js';
-import type { Plan } from '../plan/plan.js';
+import type { ClusterPlan, Plan } from '../plan/plan.js';
 import type { ProfileName } from '../plan/profiles.js';
 import { Bursts } from '../runner/bursts.js';
 import { runFaults } from '../runner/run-faults.js';
@@ -18,6 +20,12 @@ import { createSimulatedNodes, type SimulatedNode } from './simulated-node.js';
 export interface SimulateOptions<Result> {
   /** The number of nodes, from 3 to 9. The default is 3. */
   readonly nodes?: number;
+  /** The number of replicas of each key. The default is 3, as in production. */
+  readonly replicationFactor?: number;
+  /** The number of partitions, a power of two. The default is 1,024, as in production. Fewer are quicker to simulate. */
+  readonly partitions?: number;
+  /** When the nodes sync their logs. The default is `'always'`, as in production. */
+  readonly durability?: Durability;
   /** Every random choice is drawn from this seed. The same seed and scenario give the same run. */
   readonly seed: number;
   /**
@@ -31,12 +39,14 @@ export interface SimulateOptions<Result> {
   readonly readable?: boolean;
   /**
    * The simulation fails after this many events, so that a scenario that is stuck ends. The default is 20 million. Idle nodes
-   * probe each other, so the default lasts for about three virtual days with three nodes, and half a day with nine.
+   * probe each other, so the default lasts for over three virtual days with three nodes, and over half a day with nine.
    */
   readonly eventsMax?: number;
   /** The application code to run. It runs in virtual time, where real timers, clocks and randomness throw. */
   readonly scenario: (surroundings: Surroundings) => Promise<Result>;
 }
+
+type Settings = Pick<SimulateOptions<unknown>, 'replicationFactor' | 'partitions' | 'durability'>;
 
 export interface Surroundings {
   readonly nodes: readonly SimulatedNode[];
@@ -101,7 +111,8 @@ export interface SimulationResult<Result> {
 /**
  * Runs a scenario against a simulated cluster. The nodes run the production code on virtual time, and every
  * random choice is drawn from one seed. Only one simulation can run in a process at a time.
- * Each node's clock is off by a small, fixed amount. A seed gives the same trace on any machine with the same
+ * The nodes have the default settings of production, and 64 MiB of memory each. The seed draws the network's
+ * delay, and a small, fixed error of each node's clock. A seed gives the same trace on any machine with the same
  * versions of this package and Node.
  *
  * @throws The scenario's own error, or an `Error` if the cluster does not start or the code under test uses
@@ -120,9 +131,18 @@ export interface SimulationResult<Result> {
  * // result is 'hello'
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationResult<Result>> {
-  const { nodes = 3, seed, faults = false, profile, readable = false, eventsMax, scenario } = options;
-  const drawn = planOf(seed, { nodes, profile });
-  return simulatePlan(faults ? drawn : { ...drawn, faults: [] }, { readable, eventsMax, scenario });
+  const plan = planOf(options);
+  return simulatePlan({ ...plan, cluster: withUserSettings(plan.cluster, options) }, options);
+}
+
+/**
+ * Like `simulate`, but the seed also draws the settings of the nodes, such as five replicas, no syncs or short
+ * timeouts. The store's own tests use it, because unusual settings reach more of the store's code.
+ */
+export async function simulateDrawn<Result>(
+  options: Omit<SimulateOptions<Result>, keyof Settings>,
+): Promise<SimulationResult<Result>> {
+  return simulatePlan(planOf(options), options);
 }
 
 /** The store's own tests also get these, which matter only where a plan has zones. */
@@ -152,7 +172,7 @@ export async function simulatePlan<Result>(
   const cluster = createSimulatedCluster(plan, { world, bug: undefined });
   const faultsByKind: Partial<Record<FaultKind, number>> = {};
   const result = await world.run(async () => {
-    if (!(await startCluster(cluster.machines, world))) throw new Error('the cluster did not start');
+    if (!(await startCluster(cluster.machines, world))) throw startFailureOf(cluster);
     const running = runFaults(plan, { ...cluster, world, faultsByKind, bursts: new Bursts(world) });
     const surroundings = surroundingsOf(plan, { ...cluster, world });
     try {
@@ -179,8 +199,43 @@ export async function simulatePlan<Result>(
   };
 }
 
+function startFailureOf({ machines }: SimulatedCluster): Error {
+  const [cause] = machines.flatMap(({ startFailures }) => startFailures);
+  return new Error(`the cluster did not start${cause instanceof Error ? `: ${cause.message}` : ''}`, {
+    cause,
+  });
+}
+
+function planOf({ seed, nodes = 3, profile, faults = false }: SimulateOptions<unknown>): Plan {
+  const drawn = drawScenarioPlan(seed, { nodes, profile });
+  return faults ? drawn : { ...drawn, faults: [] };
+}
+
+/** Keeps only the drawn machines and network, so that no drawn setting of a node can reach a user's cluster. */
+function withUserSettings(drawn: ClusterPlan, settings: Settings): ClusterPlan {
+  return {
+    nodes: drawn.nodes,
+    hasCpus: drawn.hasCpus,
+    skewsMs: drawn.skewsMs,
+    rates: drawn.rates,
+    zones: drawn.zones,
+    roundTripsMs: drawn.roundTripsMs,
+    lineMbits: drawn.lineMbits,
+    hasSlowLink: drawn.hasSlowLink,
+    delayMs: drawn.delayMs,
+    delayVariesMs: drawn.delayVariesMs,
+    replicationFactor: settings.replicationFactor ?? Math.min(defaults.replicationFactor, drawn.nodes),
+    partitions: settings.partitions ?? defaults.partitions,
+    durability: settings.durability ?? defaults.durability,
+    snapshotIntervalMs: defaults.snapshotIntervalMs,
+    requestTimeoutMs: defaults.requestTimeoutMs,
+    purging: 'with-all',
+    hasDefaultIntervals: true,
+  };
+}
+
 /** Draws a plan that a scenario can rely on: all nodes are members, stay members, have free memory, and keep time. */
-function planOf(seed: number, options: DrawOptions): Plan {
+function drawScenarioPlan(seed: number, options: DrawOptions): Plan {
   const drawn = drawPlan(seed, options);
   const faults = drawn.faults
     .filter(({ kind }) => drawn.cluster.founders === undefined || !kind.startsWith('staged-'))
@@ -188,7 +243,7 @@ function planOf(seed: number, options: DrawOptions): Plan {
     .filter(({ kind }) => kind !== 'staged-making-room');
   // Some profiles only change the members, so none of their faults is left.
   if (faults.length === 0 && options.profile === undefined)
-    return planOf(seed, { ...options, profile: 'mixed' });
+    return drawScenarioPlan(seed, { ...options, profile: 'mixed' });
   const cluster = {
     ...drawn.cluster,
     founders: undefined,
