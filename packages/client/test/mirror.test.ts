@@ -159,7 +159,9 @@ describe('a mirror', () => {
     expect(mirror.isStale).toBe(false);
     await call.send({ 'a/3': ['3', 5] }, { syncedAtMs: 11 });
     await call.mark(12);
-    expect(() => mirror.get('a/1')).toThrow(/more than 1400 bytes: raise bytesMax/);
+    expect(() => mirror.get('a/1')).toThrow(
+      'more than 1400 bytes (each counts as its key and value plus 384 bytes): raise bytesMax',
+    );
     expect([told.at(-1), call.signal.aborted]).toEqual(['stale true', true]);
   });
 

@@ -265,7 +265,8 @@ class WatchedMirror<K, V> implements Mirror<V, K> {
   }
 
   #outgrown(): KvError {
-    const problem = `the mirrored keys and values take more than ${this.#options.bytesMax} bytes`;
+    const cost = `each counts as its key and value plus ${mirrorEntryOverheadBytes} bytes`;
+    const problem = `the mirrored entries take more than ${this.#options.bytesMax} bytes (${cost})`;
     return new KvError('memory-full', `${problem}: raise bytesMax, or mirror a longer prefix`);
   }
 
