@@ -76,6 +76,15 @@ describe('kv commit', () => {
     expect(JSON.parse(stdout)).toMatchObject({ applied: true, sums: ['5'] });
   });
 
+  it('takes an amount as text, as it prints sums, and keeps all 64 bits', async () => {
+    const writes = [
+      { type: 'increment', key: 'small', by: '5' },
+      { type: 'increment', key: 'large', by: '-9007199254740993' },
+    ];
+    const { stdout } = await kv('commit --json', JSON.stringify({ writes }));
+    expect(JSON.parse(stdout)).toMatchObject({ applied: true, sums: ['5', '-9007199254740993'] });
+  });
+
   it('takes bytes in base64, and the versions that it prints with --json', async () => {
     const writes = [{ type: 'put', keyBase64: '/w==', valueBase64: 'AP8=' }];
     const { stdout } = await kv('commit --json', JSON.stringify({ writes }));
@@ -120,6 +129,10 @@ describe('kv commit', () => {
     ['writes[1]: a JSON object is needed', writing(null)],
     ['writes[1]: ', writing({ type: 'put', key: 'other', value: 5 })],
     ["'put', 'delete' or 'increment'", writing({ key: 'other', value: 'new' })],
+    ["'increment', not 'incr'", writing({ type: 'incr', key: 'other', by: 5 })],
+    ["'increment', not 'set'", writing({ type: 'set', key: 'other', valueBase64: 'AP8=' })],
+    ['writes[1]: by: a decimal integer', writing({ type: 'increment', key: 'other', by: '' })],
+    ['of 64 bits is needed, not "1.5"', writing({ type: 'increment', key: 'other', by: '1.5' })],
     ['writes[1]: ttlMs', writing({ ...put('other'), ttlMs: '5' })],
     ['writes[1]: ttlMs: a delete', writing({ type: 'delete', key: 'other', ttlMs: 5 })],
     ['writes[1]: ifVersion', writing({ type: 'delete', key: 'other', ifVersion: '1-1' })],

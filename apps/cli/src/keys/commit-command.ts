@@ -1,4 +1,4 @@
-import { savedText } from '@kv/arguments';
+import { parseCounter, savedText } from '@kv/arguments';
 import { type Commit, commitBytesMax } from '@kv/client';
 import type { Command } from 'commander';
 
@@ -23,6 +23,7 @@ The JSON has a list of checks and a list of writes, and either may be left out:
 
 A put may have ttlMs, expiresAtMs or keepTtl. Bytes that are not text go into keyBase64 and valueBase64.
 { "type": "increment", "key": "done", "by": 1 } adds to a counter.
+"by" may also be text, such as "5", which keeps amounts beyond 2^53 exact.
 
 --json prints {"applied":true,"versions":[...]} or {"applied":false,"failed":[{"key":...}]}.
 After increments it also prints their "sums", as text.`;
@@ -62,7 +63,7 @@ export function addCommitCommand(program: Command, act: Act): void {
     );
 }
 
-/** Turns keys, values and versions into what the client takes. The client checks all the rest. */
+/** Turns keys, values, amounts and versions into what the client takes. The client checks all the rest. */
 function parseCommit(text: string): Commit<'binary', 'binary'> {
   const { checks, writes, ...unknown } = objectOf(parseJson(text), 'the commit');
   return {
@@ -74,10 +75,19 @@ function parseCommit(text: string): Commit<'binary', 'binary'> {
         'key',
       );
     }),
-    writes: listOf(writes, 'writes', (write) =>
-      withBytes(write['type'] === 'put' ? withBytes(write, 'value') : write, 'key'),
-    ),
+    writes: listOf(writes, 'writes', parseWrite),
   } as Commit<'binary', 'binary'>;
+}
+
+function parseWrite(fields: Fields): Fields {
+  const write = withBytes(fields, 'key');
+  const { type, by } = write;
+  if (type === 'put') return withBytes(write, 'value');
+  if (type !== 'increment' || typeof by !== 'string') return write;
+  const amount = parseCounter(Buffer.from(by));
+  if (amount === undefined)
+    throw new UsageError(`by: a decimal integer of 64 bits is needed, not ${JSON.stringify(by)}`);
+  return { ...write, by: amount };
 }
 
 function parseJson(text: string): unknown {

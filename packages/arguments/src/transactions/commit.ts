@@ -113,13 +113,20 @@ export function encodeCommit<Key, Value>(
   forEachItem(commit.writes, { list: 'writes', prefix }, (item) => {
     refuseOptions(item, conditionNames, 'a write takes no condition; add it to the checks');
     if (item.type === 'delete') refuseOptions(item, lifetimeNames, 'a delete takes no expiry');
-    const fields = item.type === 'increment' ? incrementFields : writeFields;
-    const write = encodeWrite(checkNames(item, fields), encoders);
+    const write = encodeWrite(checkNames(item, fieldsOfWrite(item)), encoders);
     const name = keys.add(write.key);
     if (writes.has(name)) throw refused('a commit has at most one write of each key');
     writes.set(name, write);
   });
   return { checks, writes };
+}
+
+/** The type decides which fields a write may have, so a wrong type is refused before any field. */
+function fieldsOfWrite({ type }: { readonly type: unknown }): ReadonlySet<string> {
+  if (type === 'put' || type === 'delete') return writeFields;
+  if (type === 'increment') return incrementFields;
+  const given = typeof type === 'string' ? `'${type}'` : nameOfType(type);
+  throw refused(`type: a write of a commit is 'put', 'delete' or 'increment', not ${given}`);
 }
 
 export function encodeWrite<Key, Value>(
@@ -137,8 +144,6 @@ export function encodeWrite<Key, Value>(
     encoders.expiryOf(write);
     return { key, value, isIncrement: true, ttlMs, expiresAtMs, givenKey, prefix };
   }
-  if ((write.type as string) !== 'put')
-    throw refused("type: a write of a commit is 'put', 'delete' or 'increment'");
   const { ttlMs, expiresAtMs, keepTtl = false } = write;
   if (typeof keepTtl !== 'boolean')
     throw new TypeError(`keepTtl: true or false is needed, not ${nameOfType(keepTtl)}`);
