@@ -1,7 +1,7 @@
 // Written by `npm run -s sim -- --bugs --store`.
 import type { Pair } from '../plan/pairs.js';
 
-/** The run that last showed each deliberate bug. A search begins with it. */
+/** A search for a deliberate bug begins with these runs. They only save time, so one may be stale or missing. */
 export const bugSeeds: Readonly<Record<string, Pair>> = {
   'aborted-job-counts-as-done': ['queue', 4],
   'absence-has-no-parent': ['outcomes', 6],

@@ -234,6 +234,11 @@ describe('embedded store', () => {
     await expect(store.batch({ a: 1 } as never)).rejects.toThrow(TypeError);
   });
 
+  it('blames the type of an operation that a batch does not have, and not its fields', async () => {
+    const increment = { type: 'increment', key: 'a', by: 1 } as never;
+    await expect(store.batch([increment])).rejects.toThrow("an operation of a batch is 'put' or 'delete'");
+  });
+
   it('refuses options that no call has, by the name that was probably meant', async () => {
     const put = { type: 'put', key: 'a', value: '1' } as const;
     const misspelt = [
