@@ -1,0 +1,117 @@
+/**
+ * Limits the keys whose updates this node runs at once, forwarded ones included (rule *Ballot limit*).
+ *
+ * The work limit does not protect a slow home from the start of a burst. Each node admits its first updates before it knows the home's
+ * speed, and forwards them. A home that began them all would answer no probe and no check for seconds, and count as silent.
+ *
+ * So the limit starts low, and doubles every few milliseconds while the event loop stays prompt. Keys that wait for far peers, slow disks
+ * or a lost quorum delay no loop, so the limit soon grows past them.
+ */
+import { KvError } from '@kv/errors';
+
+import {
+  ballotLimitMin,
+  ballotTickMs,
+  ballotTickMsMax,
+  boundedWaitMs,
+  loopDelayMsTarget,
+  overloadedRetryMs,
+  workGrowthMax,
+  workLimitIntervalMs,
+  workQuietMs,
+} from '../limits.js';
+import type { Clock, Timers } from '../ports.js';
+
+export interface BallotLimitPorts {
+  readonly clock: Pick<Clock, 'monotonicMs'>;
+  readonly timers: Pick<Timers, 'after'>;
+  /** Returns whether ballots may be waiting for the clock's ceiling. They have then not used the CPU yet, so a prompt loop proves nothing. */
+  readonly isRaisingCeiling: () => boolean;
+}
+
+interface Waiting {
+  readonly sinceMs: number;
+  readonly begin: () => void;
+  readonly refuse: (error: KvError) => void;
+}
+
+export class BallotLimit {
+  readonly #ports: BallotLimitPorts;
+  /** The keys that wait, oldest first. */
+  readonly #waiting = new Set<Waiting>();
+  #limit = ballotLimitMin;
+  #running = 0;
+  #isTickDue = false;
+  #tickedAtMs = -Infinity;
+  #delayedAtMs = -Infinity;
+
+  constructor(ports: BallotLimitPorts) {
+    this.#ports = ports;
+  }
+
+  /**
+   * Resolves once a key may run its updates, or returns undefined if it may do so now. The key has to `leave` afterwards.
+   *
+   * @param refuse Is called while load keeps the key waiting too long for a write with an upper bound. The key keeps its place.
+   */
+  enter(refuse: Waiting['refuse']): Promise<void> | undefined {
+    if (this.#running >= ballotLimitMin) this.#tickLater();
+    if (this.#running < this.#limit) {
+      this.#running += 1;
+      return undefined;
+    }
+    const sinceMs = this.#ports.clock.monotonicMs();
+    return new Promise((begin) => this.#waiting.add({ sinceMs, begin, refuse }));
+  }
+
+  leave(): void {
+    this.#running -= 1;
+    this.#serve();
+  }
+
+  #serve(): void {
+    for (const next of this.#waiting) {
+      if (this.#running >= this.#limit) return;
+      this.#waiting.delete(next);
+      this.#running += 1;
+      next.begin();
+    }
+  }
+
+  #tickLater(): void {
+    if (this.#isTickDue) return;
+    this.#isTickDue = true;
+    const { clock, timers } = this.#ports;
+    const sinceMs = clock.monotonicMs();
+    if (sinceMs - this.#tickedAtMs > workQuietMs) this.#limit = ballotLimitMin;
+    timers.after(ballotTickMs, () => {
+      this.#isTickDue = false;
+      const nowMs = clock.monotonicMs();
+      this.#tickedAtMs = nowMs;
+      this.#adjust(nowMs - sinceMs, nowMs);
+      this.#serve();
+      if (this.#running >= ballotLimitMin) this.#tickLater();
+    });
+  }
+
+  #adjust(tickMs: number, nowMs: number): void {
+    if (tickMs > loopDelayMsTarget) this.#delayedAtMs = nowMs;
+    const isBusy = nowMs - this.#delayedAtMs <= workQuietMs;
+    if (tickMs > ballotTickMsMax)
+      this.#limit = Math.max(ballotLimitMin, this.#limit * Math.max(1 / 2, ballotTickMsMax / tickMs));
+    else if (this.#waiting.size > 0 && !this.#ports.isRaisingCeiling())
+      this.#limit *= isBusy ? workGrowthMax ** (tickMs / workLimitIntervalMs) : 2;
+    if (isBusy) this.#refuseOverdue(nowMs);
+  }
+
+  #refuseOverdue(nowMs: number): void {
+    for (const { sinceMs, refuse } of this.#waiting) {
+      if (nowMs - sinceMs <= boundedWaitMs) return;
+      refuse(overloaded);
+    }
+  }
+}
+
+const overloaded = new KvError('overloaded', 'the cluster is overloaded, so the update was not begun', {
+  retryAfterMs: overloadedRetryMs,
+});
