@@ -13,8 +13,8 @@ import {
   ballotLimitMin,
   ballotTickMs,
   ballotTickMsMax,
+  ballotTickMsPrompt,
   boundedWaitMs,
-  loopDelayMsTarget,
   overloadedRetryMs,
   workGrowthMax,
   workLimitIntervalMs,
@@ -95,7 +95,7 @@ export class BallotLimit {
   }
 
   #adjust(tickMs: number, nowMs: number): void {
-    if (tickMs > loopDelayMsTarget) this.#delayedAtMs = nowMs;
+    if (tickMs > ballotTickMsPrompt) this.#delayedAtMs = nowMs;
     const isBusy = nowMs - this.#delayedAtMs <= workQuietMs;
     if (tickMs > ballotTickMsMax)
       this.#limit = Math.max(ballotLimitMin, this.#limit * Math.max(1 / 2, ballotTickMsMax / tickMs));

@@ -49,13 +49,9 @@ export const calls = {
         for (const each of keys) tx.put(each, value);
       }),
   },
+  commit: { keys: 2, saturating: [16, 100], send: commitPuts },
   // This commit takes a simulated node as long as the largest one takes a real node.
-  'large-commit': {
-    keys: 24,
-    saturating: [3, 8],
-    send: ({ client, keys, value }) =>
-      client.commit({ writes: keys.map((key) => ({ type: 'put', key, value })) }),
-  },
+  'large-commit': { keys: 24, saturating: [3, 8], send: commitPuts },
   delete: {
     keys: 0,
     saturating: [128, 600],
@@ -102,6 +98,10 @@ export const calls = {
       client.commit({ writes: [storedKey, 'contended'].map((key) => ({ type: 'put', key, value })) }),
   },
 } as const satisfies Record<string, LoadCall>;
+
+function commitPuts({ client, keys, value }: CallInput): Promise<unknown> {
+  return client.commit({ writes: keys.map((key) => ({ type: 'put', key, value })) });
+}
 
 async function firstOf(entries: AsyncIterable<unknown>): Promise<unknown> {
   for await (const entry of entries) return entry;

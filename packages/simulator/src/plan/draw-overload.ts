@@ -5,8 +5,15 @@ import type { LoadKind, Plan } from './plan.js';
 import type { Profile } from './profile.js';
 
 const commonKinds: readonly LoadKind[] = ['put', 'get', 'increment', 'transaction', 'large-commit', 'mix'];
-/** Commits on the same keys abort each other at the start of a burst, so no rate is promised for a short one. A test runs a long one. */
-const allKinds = (Object.keys(calls) as LoadKind[]).filter((kind) => kind !== 'contended-commit');
+/**
+ * Commits on the same keys abort each other at the start of a burst, so no rate is promised for a short one. A test runs a long one.
+ * Each `transaction` makes a small commit.
+ */
+const allKinds = (Object.keys(calls) as LoadKind[]).filter(
+  (kind) => kind !== 'contended-commit' && kind !== 'commit',
+);
+const updateKinds: readonly LoadKind[] = ['increment', 'conditional-put', 'commit'];
+const cpuCostFactors = [1.5, 2, 3];
 const plainWriteKinds: readonly LoadKind[] = ['put', 'delete', 'mix'];
 const mix = { saturating: [32, 140] } as const;
 const mebibyte = 1024 * 1024;
@@ -17,9 +24,9 @@ const calmBytesMax = mebibyte;
 export function drawOverload(
   random: SeededRandom,
   { seed, profile, cluster }: Pick<Plan, 'seed' | 'profile' | 'cluster'>,
-  { nodesDown, hasAnyCall = false, writeLevel }: NonNullable<Profile['overload']>,
+  { nodesDown, hasAnyCall = false, hasSlowNodes = false, writeLevel }: NonNullable<Profile['overload']>,
 ): Plan {
-  const kindsAtDefault = hasAnyCall ? allKinds : commonKinds;
+  const kindsAtDefault = hasAnyCall ? allKinds : hasSlowNodes ? updateKinds : commonKinds;
   const kinds = writeLevel === undefined ? kindsAtDefault : plainWriteKinds;
   const kind = kinds[seed % kinds.length]!;
   const call = kind === 'mix' ? mix : calls[kind];
@@ -30,7 +37,9 @@ export function drawOverload(
     isClosedLoop: random.float() < 0.5,
   };
   const valueBytes = hasAnyCall && 'takesAnySize' in call ? random.pick([1, 20_000, 200_000, mebibyte]) : 1;
-  const calmInFlight = Math.min(call.saturating[isWide ? 1 : 0], Math.floor(calmBytesMax / valueBytes));
+  const cpuCostFactor = hasSlowNodes ? random.pick(cpuCostFactors) : 1;
+  const saturating = Math.ceil(call.saturating[isWide ? 1 : 0] / cpuCostFactor);
+  const calmInFlight = Math.min(saturating, Math.floor(calmBytesMax / valueBytes));
   const zones = Array.from({ length: cluster.nodes }, (_, index) => `zone${index + 1}`);
   const zone = random.float() < 0.6 ? undefined : random.pick(zones);
   return {
@@ -48,6 +57,6 @@ export function drawOverload(
       delayMs: isWide ? 50 : cluster.delayMs,
       snapshotIntervalMs: valueBytes > 1 ? 0 : cluster.snapshotIntervalMs,
     },
-    overload: { kind, writeLevel, nodesDown, valueBytes, calmInFlight, zone, ...burst },
+    overload: { kind, writeLevel, nodesDown, cpuCostFactor, valueBytes, calmInFlight, zone, ...burst },
   };
 }
