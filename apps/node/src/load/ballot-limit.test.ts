@@ -27,7 +27,7 @@ function openLimit() {
     clock.advance(ms);
     return timers.advanceAsync(0);
   };
-  return { timers, state, refusals, enter, finish, blockLoop };
+  return { limit, timers, state, refusals, enter, finish, blockLoop };
 }
 
 describe('the ballot limit', () => {
@@ -77,6 +77,24 @@ describe('the ballot limit', () => {
     expect(refusals[0]).toMatchObject({ code: 'overloaded', retryAfterMs: 100 });
     await finish();
     expect(state.running).toBe(2 * ballotLimitMin);
+  });
+
+  it('begins no forwarded commit that it has refused, and frees the places of all', async () => {
+    const { limit, enter, state, blockLoop } = openLimit();
+    const { promise: prepared, resolve } = Promise.withResolvers<string>();
+    let begun = 0;
+    const prepare = () => {
+      begun += 1;
+      return prepared;
+    };
+    const commits = Array.from({ length: 5 }, () =>
+      limit.prepare(prepare).catch((error: unknown) => (error as KvError).outcome),
+    );
+    await blockLoop(2 * boundedWaitMs);
+    resolve('done');
+    expect(await Promise.all(commits)).toEqual(['done', 'done', 'done', 'not-applied', 'not-applied']);
+    await enter(100);
+    expect([begun, state.running]).toEqual([3, ballotLimitMin]);
   });
 
   it('begins low again after a quiet time', async () => {

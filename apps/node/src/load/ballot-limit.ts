@@ -11,6 +11,7 @@ import { KvError } from '@kv/errors';
 
 import {
   ballotLimitMin,
+  ballotPlacesOfCommit,
   ballotTickMs,
   ballotTickMsMax,
   ballotTickMsPrompt,
@@ -30,6 +31,7 @@ export interface BallotLimitPorts {
 }
 
 interface Waiting {
+  readonly places: number;
   readonly sinceMs: number;
   readonly begin: () => void;
   readonly refuse: (error: KvError) => void;
@@ -54,26 +56,42 @@ export class BallotLimit {
    *
    * @param refuse Is called while load keeps the key waiting too long for a write with an upper bound. The key keeps its place.
    */
-  enter(refuse: Waiting['refuse']): Promise<void> | undefined {
+  enter(refuse: Waiting['refuse'], places = 1): Promise<void> | undefined {
     if (this.#running >= ballotLimitMin) this.#tickLater();
     if (this.#running < this.#limit) {
-      this.#running += 1;
+      this.#running += places;
       return undefined;
     }
     const sinceMs = this.#ports.clock.monotonicMs();
-    return new Promise((begin) => this.#waiting.add({ sinceMs, begin, refuse }));
+    return new Promise((begin) => this.#waiting.add({ places, sinceMs, begin, refuse }));
   }
 
-  leave(): void {
-    this.#running -= 1;
+  leave(places = 1): void {
+    this.#running -= places;
     this.#serve();
+  }
+
+  /** Runs the prepares of a commit that another member coordinates, or rejects as `overloaded` without beginning them. */
+  prepare<Result>(act: () => Promise<Result>): Promise<Result> {
+    return new Promise((resolve, reject) => {
+      let isRefused = false;
+      const refuse = (error: KvError): void => {
+        isRefused = true;
+        reject(error);
+      };
+      const leave = (): void => this.leave(ballotPlacesOfCommit);
+      const begin = (): void => (isRefused ? leave() : resolve(act().finally(leave)));
+      const turn = this.enter(refuse, ballotPlacesOfCommit);
+      if (turn === undefined) begin();
+      else void turn.then(begin);
+    });
   }
 
   #serve(): void {
     for (const next of this.#waiting) {
       if (this.#running >= this.#limit) return;
       this.#waiting.delete(next);
-      this.#running += 1;
+      this.#running += next.places;
       next.begin();
     }
   }
@@ -113,5 +131,6 @@ export class BallotLimit {
 }
 
 const overloaded = new KvError('overloaded', 'the cluster is overloaded, so the update was not begun', {
+  outcome: 'not-applied',
   retryAfterMs: overloadedRetryMs,
 });

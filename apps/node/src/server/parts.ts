@@ -15,6 +15,7 @@ import type { FileSystem, StorageEngine } from '@kv/storage';
 import type { Epochs } from '../epochs/epochs.js';
 import type { LoadShedder } from '../load/load-shedder.js';
 import type { LeadFile } from '../files/lead-file.js';
+import type { BallotLimit } from '../load/ballot-limit.js';
 import type { WorkLimit } from '../load/work-limit.js';
 import type { MembershipStatus } from '../membership/admission/membership-status.js';
 import type { ChangeRequests } from '../membership/changes/change-requests.js';
@@ -60,6 +61,7 @@ export interface NodeParts extends Stores, Clocks {
   readonly peerStates: PeerStates;
   readonly health: HealthMonitor;
   readonly workLimit: WorkLimit;
+  readonly ballotLimit: BallotLimit;
   readonly epochs: Epochs;
   readonly coordinator: Coordinator;
   /** A node without `--evict-prefix` has no evictor. */
