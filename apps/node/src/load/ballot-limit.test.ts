@@ -2,8 +2,9 @@ import { describe, expect, it } from '@jest/globals';
 import type { KvError } from '@kv/errors';
 import { createManualClock, createManualTimers } from '@kv/testing';
 
-import { ballotLimitMin, ballotTickMs, ballotTickMsMax, boundedWaitMs, workQuietMs } from '../limits.js';
-import { BallotLimit } from './ballot-limit.js';
+import { boundedWaitMs } from '../limits.js';
+import { BallotLimit, ballotLimitMin, ballotTickMs, ballotTickMsMax } from './ballot-limit.js';
+import { quietMs } from './limit-controller.js';
 
 function openLimit() {
   const clock = createManualClock();
@@ -102,7 +103,7 @@ describe('the ballot limit', () => {
     await enter(100);
     await timers.advanceAsync(10 * ballotTickMs);
     await finish();
-    await timers.advanceAsync(2 * workQuietMs);
+    await timers.advanceAsync(2 * quietMs);
     await enter(100);
     expect(state.running).toBe(ballotLimitMin);
   });

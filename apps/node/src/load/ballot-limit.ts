@@ -10,18 +10,27 @@
 import { KvError } from '@kv/errors';
 
 import {
-  ballotLimitMin,
-  ballotPlacesOfCommit,
-  ballotTickMs,
-  ballotTickMsMax,
-  ballotTickMsPrompt,
   boundedWaitMs,
+  loopDelayMsTarget,
   overloadedRetryMs,
   workGrowthMax,
   workLimitIntervalMs,
-  workQuietMs,
 } from '../limits.js';
 import type { Clock, Timers } from '../ports.js';
+import { quietMs } from './limit-controller.js';
+
+/** A home always runs the updates of this many keys at once, and adjusts that limit at each tick while it has more. */
+export const ballotLimitMin = 16;
+export const ballotTickMs = 5;
+
+/** A forwarded commit counts as this many keys, because a commit of two keys costs as much as this many updates. */
+const ballotPlacesOfCommit = 6;
+
+/** After a longer tick the ballot limit grows only slowly. The work limit keeps the ticks of a fast node shorter than this. */
+const ballotTickMsPrompt = 2 * loopDelayMsTarget;
+
+/** A longer tick lowers the ballot limit. A container's CPU limit alone stops a process for less than this. */
+export const ballotTickMsMax = 100;
 
 export interface BallotLimitPorts {
   readonly clock: Pick<Clock, 'monotonicMs'>;
@@ -101,7 +110,7 @@ export class BallotLimit {
     this.#isTickDue = true;
     const { clock, timers } = this.#ports;
     const sinceMs = clock.monotonicMs();
-    if (sinceMs - this.#tickedAtMs > workQuietMs) this.#limit = ballotLimitMin;
+    if (sinceMs - this.#tickedAtMs > quietMs) this.#limit = ballotLimitMin;
     timers.after(ballotTickMs, () => {
       this.#isTickDue = false;
       const nowMs = clock.monotonicMs();
@@ -114,7 +123,7 @@ export class BallotLimit {
 
   #adjust(tickMs: number, nowMs: number): void {
     if (tickMs > ballotTickMsPrompt) this.#delayedAtMs = nowMs;
-    const isBusy = nowMs - this.#delayedAtMs <= workQuietMs;
+    const isBusy = nowMs - this.#delayedAtMs <= quietMs;
     if (tickMs > ballotTickMsMax)
       this.#limit = Math.max(ballotLimitMin, this.#limit * Math.max(1 / 2, ballotTickMsMax / tickMs));
     else if (this.#waiting.size > 0 && !this.#ports.isRaisingCeiling())

@@ -1,4 +1,4 @@
-import { loopDelayMsTarget, workGrowthMax, workLimitIntervalMs, workQuietMs } from '../limits.js';
+import { loopDelayMsTarget, workGrowthMax, workLimitIntervalMs } from '../limits.js';
 
 export interface LoadSample {
   readonly nowMs: number;
@@ -6,6 +6,9 @@ export interface LoadSample {
   /** The most cost that was in flight since the last sample, or `Infinity` if operations are waiting. */
   readonly demand: number;
 }
+
+/** After this time without a sample, the limit and the delay are out of date. */
+export const quietMs = 10 * workLimitIntervalMs;
 
 /**
  * Computes the work limit from the delay of the event loops (rule *Work limit*). More work would finish no sooner:
@@ -29,7 +32,7 @@ export class LimitController {
   }
 
   delayMsAt(nowMs: number): number {
-    return nowMs - this.#adjustedAtMs <= workQuietMs ? this.#delayMs : 0;
+    return nowMs - this.#adjustedAtMs <= quietMs ? this.#delayMs : 0;
   }
 
   isDue(nowMs: number): boolean {
@@ -51,15 +54,14 @@ export class LimitController {
     // A delay fades gradually. Otherwise the limit would grow in each pause between the rounds of one oversized batch.
     const fadedMs = this.#delayMs / 2 ** (passedMs / workLimitIntervalMs);
     // Until an answer tells the delay of a key's home, an idle loop here is no reason to send it more.
-    const homeDelayMs =
-      this.#heardDelayMs ?? (nowMs - this.#forwardedAtMs < workQuietMs ? loopDelayMsTarget : 0);
+    const homeDelayMs = this.#heardDelayMs ?? (nowMs - this.#forwardedAtMs < quietMs ? loopDelayMsTarget : 0);
     this.#delayMs = Math.max(loopDelayMs, homeDelayMs, fadedMs);
     this.isAwaitingHome = this.#heardDelayMs === undefined && homeDelayMs > Math.max(loopDelayMs, fadedMs);
     // A limit that was not used lately says nothing about what the node can do.
     const growthMax = this.limit < 2 * demand ? workGrowthMax : 0.9;
     const factor = Math.max(1 / 2, Math.min(growthMax, loopDelayMsTarget / this.#delayMs));
     this.limit =
-      passedMs > workQuietMs ? this.limitMin * workGrowthMax : Math.max(this.limitMin, this.limit * factor);
+      passedMs > quietMs ? this.limitMin * workGrowthMax : Math.max(this.limitMin, this.limit * factor);
     this.#adjustedAtMs = nowMs;
     this.#heardDelayMs = undefined;
   }

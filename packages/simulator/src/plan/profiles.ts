@@ -5,6 +5,7 @@ import { fastPathProfiles } from './fast-path-profiles.js';
 import { largeValueProfiles } from './large-value-profiles.js';
 import { lockProfiles } from './lock-profiles.js';
 import { hiddenOldCopies, lossProfiles, oldCopies } from './loss-profiles.js';
+import { overloadProfiles } from './overload-profiles.js';
 import type { Profile } from './profile.js';
 import { groupProfiles, queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
@@ -35,8 +36,6 @@ const outcomes = {
   operations: 0,
   staged: ['staged-lost-touch-answer', 'staged-sick-amid-updates', 'staged-sick-amid-updates'],
 } as const;
-
-const overloaded = { faults: {}, nodes: [3], isLocal: true, waitsLong: true, purging: 'never' } as const;
 
 const paged = {
   faults: { disk: 2 },
@@ -347,15 +346,7 @@ export const profiles = {
     coldShare: 0.2,
     staged: ['staged-watch-race'],
   },
-  overload: { ...overloaded, overload: { nodesDown: 0 } },
-  'overload-node-down': { ...overloaded, overload: { nodesDown: 1 } },
-  'overload-any-call': {
-    ...overloaded,
-    memoryBytesMax: 2 ** 30,
-    overload: { nodesDown: 0, hasAnyCall: true },
-  },
-  'overload-quorum': { ...overloaded, overload: { nodesDown: 0, writeLevel: 'quorum' } },
-  'overload-quorum-node-down': { ...overloaded, overload: { nodesDown: 1, writeLevel: 'quorum' } },
+  ...overloadProfiles,
   ...exportProfiles,
   ...lossProfiles,
   ...quotaProfiles,
