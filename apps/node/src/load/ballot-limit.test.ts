@@ -9,8 +9,13 @@ import { quietMs } from './limit-controller.js';
 function openLimit() {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
-  const state = { running: 0, isRaisingCeiling: false };
-  const limit = new BallotLimit({ clock, timers, isRaisingCeiling: () => state.isRaisingCeiling });
+  const state = { running: 0, isRaisingCeiling: false, travelMs: 0 };
+  const limit = new BallotLimit({
+    clock,
+    timers,
+    isRaisingCeiling: () => state.isRaisingCeiling,
+    travelMs: () => state.travelMs,
+  });
   const refusals: KvError[] = [];
   const enter = async (keys: number) => {
     for (let key = 0; key < keys; key += 1) {
@@ -78,6 +83,16 @@ describe('the ballot limit', () => {
     expect(refusals[0]).toMatchObject({ code: 'overloaded', retryAfterMs: 100 });
     await finish();
     expect(state.running).toBe(2 * ballotLimitMin);
+  });
+
+  it('allows longer ticks if the peers are far', async () => {
+    const { enter, finish, state, timers, blockLoop } = openLimit();
+    state.travelMs = 100;
+    await enter(1_000);
+    await timers.advanceAsync(2 * ballotTickMs);
+    await blockLoop(ballotTickMsMax + 90);
+    await finish();
+    expect(state.running).toBeGreaterThanOrEqual(4 * ballotLimitMin);
   });
 
   it('begins no forwarded commit that it has refused, and frees the places of all', async () => {

@@ -37,6 +37,8 @@ export interface BallotLimitPorts {
   readonly timers: Pick<Timers, 'after'>;
   /** Returns whether ballots may be waiting for the clock's ceiling. They have then not used the CPU yet, so a prompt loop proves nothing. */
   readonly isRaisingCeiling: () => boolean;
+  /** Returns the time to allow for a round trip to the farthest peer, or 0 on a local network. */
+  readonly travelMs: () => number;
 }
 
 interface Waiting {
@@ -124,8 +126,10 @@ export class BallotLimit {
   #adjust(tickMs: number, nowMs: number): void {
     if (tickMs > ballotTickMsPrompt) this.#delayedAtMs = nowMs;
     const isBusy = nowMs - this.#delayedAtMs <= quietMs;
-    if (tickMs > ballotTickMsMax)
-      this.#limit = Math.max(ballotLimitMin, this.#limit * Math.max(1 / 2, ballotTickMsMax / tickMs));
+    // Far peers answer in large batches, and the limit has to cover their round trips. Otherwise the CPU would idle after each long tick.
+    const tickMsMax = ballotTickMsMax + Math.min(ballotTickMsMax, this.#ports.travelMs());
+    if (tickMs > tickMsMax)
+      this.#limit = Math.max(ballotLimitMin, this.#limit * Math.max(1 / 2, tickMsMax / tickMs));
     else if (this.#waiting.size > 0 && !this.#ports.isRaisingCeiling())
       this.#limit *= isBusy ? workGrowthMax ** (tickMs / workLimitIntervalMs) : 2;
     if (isBusy) this.#refuseOverdue(nowMs);
