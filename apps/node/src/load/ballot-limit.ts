@@ -4,7 +4,7 @@
  * The work limit does not protect a slow home from the start of a burst. Each node admits its first updates before it knows the home's
  * speed, and forwards them. A home that began them all would answer no probe and no check for seconds, and count as silent.
  *
- * So the limit starts low, and doubles every few milliseconds while the event loop stays prompt. Keys that wait for far peers, slow disks
+ * So the limit starts low, and doubles each millisecond while the event loop stays prompt. Keys that wait for far peers, slow disks
  * or a lost quorum delay no loop, so the limit soon grows past them.
  */
 import { KvError } from '@kv/errors';
@@ -21,7 +21,7 @@ import { quietMs } from './limit-controller.js';
 
 /** A home always runs the updates of this many keys at once, and adjusts that limit at each tick while it has more. */
 export const ballotLimitMin = 16;
-export const ballotTickMs = 5;
+export const ballotTickMs = 1;
 
 /** A forwarded commit counts as this many keys, because a commit of two keys costs as much as this many updates. */
 const ballotPlacesOfCommit = 6;
