@@ -8,7 +8,7 @@ export interface LoadSample {
 }
 
 /** After this time without a sample, the limit and the delay are out of date. */
-const quietMs = 10 * workLimitIntervalMs;
+export const quietMs = 10 * workLimitIntervalMs;
 
 /**
  * Computes the work limit from the delay of the event loops (rule *Work limit*). More work would finish no sooner:
