@@ -158,6 +158,7 @@ export const longTests = [
   'packages/simulator/test/sick-nodes.test.ts',
   'packages/simulator/test/sleep.test.ts',
   'packages/simulator/test/slow-disks.test.ts',
+  'packages/simulator/test/slow-nodes.test.ts',
   'packages/simulator/test/stuck-operations.test.ts',
   'packages/simulator/test/watchdog.test.ts',
 ];
