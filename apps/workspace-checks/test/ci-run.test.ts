@@ -74,6 +74,19 @@ it('.ci/run keeps the slow checks that every change must pass', async () => {
   );
 });
 
+it('--resume repeats the scenes after a change of the gateway, which they load by its path', async () => {
+  const repeated: string[] = [];
+  const note = (title: string, _: unknown, options: object = {}) => {
+    const { isInput } = options as { isInput?: (file: string) => boolean };
+    if (isInput?.('apps/redis/src/gateway.ts') === true) repeated.push(title);
+    return Promise.resolve();
+  };
+  const run = { steps: { run: note, command: note, tests: note }, programs: '' };
+  await runs.all(run);
+  await runs.release(run);
+  expect(repeated).toEqual(expect.arrayContaining(['simulator: the scenes', 'crowds', 'nine', 'against']));
+});
+
 describe('.ci/run release', () => {
   it('runs only the parts that are named', async () => {
     expect(await checksOf('release', 'crash', 'storage')).toEqual(['crash', ...releaseTests.storage].sort());
