@@ -103,6 +103,8 @@ export class Steps {
       const { passed, failed } = summarize(due, readResults(report));
       this.#passed += passed;
       step.failures = failed;
+      // No file is to blame for this failure, so all must run again.
+      if (!hasSucceeded && failed === 0) for (const file of due) this.#passedChecks.delete(checkOf(file));
       return hasSucceeded && failed === 0 && (passed > 0 || due.length < files.length);
     };
     return this.run(title, act, options);

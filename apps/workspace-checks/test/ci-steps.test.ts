@@ -82,6 +82,13 @@ describe('--resume', () => {
     expect(await outputOf(lint() + tests, { isResuming })).toContain('skipped 0 steps and 0 test files');
   });
 
+  it('repeats the files of a command that has failed although all its tests passed', async () => {
+    await outputOf(
+      `await steps.tests('tests', reporting([{ passed: 1 }, { passed: 1 }], 'process.exit(1)'))`,
+    );
+    expect(await outputOf(tests, { isResuming })).toContain('skipped 0 steps and 0 test files');
+  });
+
   it('repeats a check whose inputs were edited while it ran', async () => {
     await outputOf(`digests.edited = 'new'; ${lint()}`);
     expect(await outputOf(lint(), { isResuming })).toContain('skipped 0 steps');
