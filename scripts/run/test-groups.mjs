@@ -10,8 +10,12 @@ import { packageFolderOf, root } from './workspace.mjs';
 /** A larger group would save little more, and could keep one worker busy after the others have finished. */
 const filesMax = 24;
 
-/** A module mock would reach the other files, and a module with a top-level `await` cannot be loaded inside `describe`. */
-const needsOwnModules = /\bunstable_mockModule\(|^\w.*\bawait\b(?<!=>.*)/m;
+/**
+ * A module mock would reach the other files, and `only` would skip their tests. A module with a top-level `await` cannot be loaded
+ * inside `describe`.
+ */
+export const needsOwnModules =
+  /\bunstable_mockModule\(|^\s*(it|test|describe)\.only\b|^\w.*\bawait\b(?<!=>.*)/m;
 const registersHooks = /^(before|after)(Each|All)\(/m;
 const relativeImport = /(?<=^(?:import|export|\} from)\b.*')\.[^']+(?=';$)/gm;
 

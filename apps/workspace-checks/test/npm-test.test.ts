@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { longTests, quickExceptions } from '../../../scripts/run/long-tests.mjs';
 import { testFiles, testFilesOf } from '../../../scripts/run/test-files.mjs';
-import { groupsOf } from '../../../scripts/run/test-groups.mjs';
+import { groupsOf, needsOwnModules } from '../../../scripts/run/test-groups.mjs';
 import { resultsOf } from '../../../scripts/run/test-reporter.mjs';
 import { readResults, summarize } from '../../../scripts/run/test-results.mjs';
 import { runIn } from './installation.js';
@@ -44,6 +44,10 @@ describe('the groups of quick files that share their modules', () => {
     for (const file of ['apps/cli/test/changing-bucket.test.ts', 'packages/session/test/saves.test.ts']) {
       expect(groupOf(file)?.files).toEqual([file]);
     }
+  });
+
+  it.each(['it.only(', '  test.only.each(', 'describe.only('])('leave a file with "%s" alone', (line) => {
+    expect(line).toMatch(needsOwnModules);
   });
 
   it('give the hooks of a fixture only to the files that import it', () => {
