@@ -5,6 +5,9 @@ import { pathFromRoot } from './workspace.mjs';
 /** After a longer run than this, the failures have scrolled out of sight and are printed again. */
 const filesInSight = 20;
 
+/** Jest does not say which file of a group has failed in a hook or with an uncaught error. */
+const failureOfGroup = 'a file of its group has failed outside its tests: see "Test suite failed to run"';
+
 /**
  * Jest's reporter for `npm test`. It reports each file by itself, also if it ran in a group. It adds each result to the report
  * at once, so that an interrupted run keeps them.
@@ -13,6 +16,11 @@ export default class TestReporter {
   #plan = JSON.parse(readFileSync(process.env.KV_TEST_PLAN, 'utf8'));
   #files = 0;
   #failures = [];
+  #isVerbose;
+
+  constructor({ verbose }) {
+    this.#isVerbose = verbose;
+  }
 
   onTestFileResult(_, ofJest) {
     const group = this.#plan.groups.find(({ files }) => files[0] === pathFromRoot(ofJest.testFilePath));
@@ -21,7 +29,8 @@ export default class TestReporter {
       print(`${result.failed === 0 ? 'PASS' : 'FAIL'} ${result.file}`);
       this.#files++;
     }
-    for (const { message } of ofJest.console ?? []) print(message);
+    // Jest is verbose if it is given one file, and has then printed the logs already.
+    if (!this.#isVerbose) for (const { message } of ofJest.console ?? []) print(message);
     if (!ofJest.failureMessage) return;
     print(ofJest.failureMessage);
     this.#failures.push(ofJest.failureMessage);
@@ -46,7 +55,9 @@ export function resultsOf({ testFilePath, testResults, testExecError, perfStats 
       .filter(({ ancestorTitles }) => ancestorTitles[0] === file)
       .map((test) => ({ ...test, ancestorTitles: test.ancestorTitles.slice(1) }));
     const durationMs = tests.reduce((sum, { duration }) => sum + (duration ?? 0), 0);
-    return { file, durationMs, ...outcomeOf(tests, hasFailedOutside || tests.length === 0) };
+    const result = { file, durationMs, ...outcomeOf(tests, hasFailedOutside || tests.length === 0) };
+    if (hasFailedOutside) result.failedTitles.push(failureOfGroup);
+    return result;
   });
 }
 

@@ -119,6 +119,13 @@ describe('the end of a run', () => {
     ]);
   });
 
+  it('says why a file fails together with its group', () => {
+    const files = ['a', 'b'];
+    const tests = [test('passed', 'a', 'x'), test('passed', 'b', 'y')];
+    const lines = linesOf(files, file('a', tests, { group: { files }, testExecError: {} }));
+    expect(lines.slice(-3, -1)).toEqual(['1 failed in b', expect.stringContaining('a file of its group')]);
+  });
+
   it('counts a file that could not even be loaded as failed', () => {
     expect(linesOf(['a'], file('a', [], { testExecError: {} })).at(-1)).toBe('0 passed, 1 failed');
   });
