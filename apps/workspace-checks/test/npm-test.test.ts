@@ -4,7 +4,7 @@ import { describe, expect, it } from '@jest/globals';
 
 import { longTests, quickExceptions } from '../../../scripts/run/long-tests.mjs';
 import { testFiles, testFilesOf } from '../../../scripts/run/test-files.mjs';
-import { groupsOf } from '../../../scripts/run/test-groups.mjs';
+import { groupsOf, needsOwnModules } from '../../../scripts/run/test-groups.mjs';
 import { resultsOf } from '../../../scripts/run/test-reporter.mjs';
 import { readResults, summarize } from '../../../scripts/run/test-results.mjs';
 import { runIn } from './installation.js';
@@ -44,6 +44,10 @@ describe('the groups of quick files that share their modules', () => {
     for (const file of ['apps/cli/test/changing-bucket.test.ts', 'packages/session/test/saves.test.ts']) {
       expect(groupOf(file)?.files).toEqual([file]);
     }
+  });
+
+  it.each(['it.only(', '  test.only.each(', 'describe.only('])('leave a file with "%s" alone', (line) => {
+    expect(line).toMatch(needsOwnModules);
   });
 
   it('give the hooks of a fixture only to the files that import it', () => {
@@ -113,6 +117,13 @@ describe('the end of a run', () => {
       ...['1 failed in b', '  y z', '1 failed in c'],
       '1 passed, 2 failed',
     ]);
+  });
+
+  it('says why a file fails together with its group', () => {
+    const files = ['a', 'b'];
+    const tests = [test('passed', 'a', 'x'), test('passed', 'b', 'y')];
+    const lines = linesOf(files, file('a', tests, { group: { files }, testExecError: {} }));
+    expect(lines.slice(-3, -1)).toEqual(['1 failed in b', expect.stringContaining('a file of its group')]);
   });
 
   it('counts a file that could not even be loaded as failed', () => {
