@@ -7,8 +7,11 @@ import { layouts } from '../src/scenes/scenes.js';
 
 const range = (length: number) => Array.from({ length }, (_, index) => index);
 
-function play(scenario: (kv: KvClient, cluster: SceneCluster) => Promise<void>): Promise<void> {
-  const cluster = new SceneCluster({ layout: layouts.zones, seed: 1, partitions: 16 });
+function play(
+  scenario: (kv: KvClient, cluster: SceneCluster) => Promise<void>,
+  layout = layouts.zones,
+): Promise<void> {
+  const cluster = new SceneCluster({ layout, seed: 1, partitions: 16 });
   const { world, machines } = cluster;
   return world.run(async () => {
     await Promise.all(machines.map((machine) => cluster.start(machine)));
@@ -62,6 +65,28 @@ it('a burst of more such commits than one wave takes gets each sum once', () =>
     expect(sorted(sums.slice(0, wave))).toEqual(countsUpTo(wave));
     expect(sorted(sums)).toEqual(countsUpTo(count));
   }));
+
+it("a new client's first burst runs side by side as soon as the client knows the ring", () =>
+  play(async (_, cluster) => {
+    const { world } = cluster;
+    const kv = cluster.connect('near');
+    const beganAtMs = world.nowMs;
+    await Promise.all(range(40).map((number) => storeOrder(kv, number)));
+    expect(world.nowMs - beganAtMs).toBeLessThan(200);
+  }));
+
+it('such commits take turns at the client if their keys have different replicas, so that none starves', () =>
+  play(
+    async (kv) => {
+      const sums: number[] = [];
+      const callers = range(4).map(async (caller) => {
+        for (const turn of range(5)) sums.push(await storeOrder(kv, 4 * turn + caller));
+      });
+      await Promise.all(callers);
+      expect(sorted(sums)).toEqual(countsUpTo(20));
+    },
+    { ...layouts.regions, nodes: 5 },
+  ));
 
 it('a put of the counter follows the commits before it, and precedes those after it', () =>
   play(async (kv) => {

@@ -27,6 +27,11 @@ export class Turn {
     /** The same operation's turn on another key. */
     readonly next: Turn | undefined,
   ) {}
+
+  /** Commits across replica sets take turns on a counter at the nodes anyway. If they did so there, they would abort each other. */
+  get isSharedAddition(): boolean {
+    return this.kind === addsInCommit && this.operation.hasOneReplicaSet === true;
+  }
 }
 
 /** Keeps the next wave of a queue back. */
@@ -62,6 +67,8 @@ export class KeyQueue implements KeyEntry {
   hold: Hold | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
   mixedWave: readonly Turn[] | undefined = undefined;
+  /** Whether the current wave consists of shared additions. */
+  isAdding = false;
 
   constructor(
     readonly key: Buffer,
@@ -78,7 +85,7 @@ export class KeyQueue implements KeyEntry {
 
   /** Whether a commit that only increments the key may join the wave in flight. It must not pass a waiting call, which could starve. */
   get isOpenToAdditions(): boolean {
-    if (this.kind !== addsInCommit || this.inFlight >= addingCommitsMax) return false;
+    if (!this.isAdding || this.inFlight >= addingCommitsMax) return false;
     return !this.waiting?.size && this.blockage === undefined;
   }
 
@@ -119,6 +126,7 @@ export class KeyQueue implements KeyEntry {
     this.inFlight = isMerged ? 1 : wave.length;
     this.level = run[0]!.consistency;
     this.kind = wave[0]!.kind;
+    this.isAdding = wave[0]!.isSharedAddition;
     this.wave = isMerged ? wave.slice(-1) : wave;
     return this.wave;
   }
@@ -128,11 +136,11 @@ export class KeyQueue implements KeyEntry {
  * A commit stands in several queues, so it passes no call. Otherwise two commits could wait for each other.
  * It shares a wave only with its neighbours in the queue, and only if they all just increment the key.
  */
-function mayShareWave({ kind }: Turn, before: readonly Turn[]): boolean {
-  if (before.length === 0) return true;
-  const firstKind = before[0]!.kind;
-  if (kind === addsInCommit) return firstKind === addsInCommit && before.length < addingCommitsMax;
-  return before.length < waveMax && !isOfCommit(kind) && !isOfCommit(firstKind);
+function mayShareWave(turn: Turn, before: readonly Turn[]): boolean {
+  const [first] = before;
+  if (first === undefined) return true;
+  if (first.isSharedAddition) return turn.isSharedAddition && before.length < addingCommitsMax;
+  return before.length < waveMax && !isOfCommit(turn.kind) && !isOfCommit(first.kind);
 }
 
 /** Returns whether the runs can be sent one after the other, at the recent latencies. */
