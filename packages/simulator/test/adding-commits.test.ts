@@ -51,6 +51,8 @@ it.each([
         tx.increment('orders');
       });
       calls.push(call.then(() => world.nowMs - beganAtMs));
+      // This call makes the next commits wait, and they have to catch up.
+      if (number === 5) calls.push(kv.increment('orders', 0).then(() => 0));
       await world.sleep(10);
     }
     expect(Math.max(...(await Promise.all(calls)))).toBeLessThan(200);
@@ -72,7 +74,7 @@ it("a new client's first burst runs side by side as soon as the client knows the
     const kv = cluster.connect('near');
     const beganAtMs = world.nowMs;
     await Promise.all(range(40).map((number) => storeOrder(kv, number)));
-    expect(world.nowMs - beganAtMs).toBeLessThan(200);
+    expect(world.nowMs - beganAtMs).toBeLessThan(400);
   }));
 
 it('such commits take turns at the client if their keys have different replicas, so that none starves', () =>

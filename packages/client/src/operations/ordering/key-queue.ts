@@ -19,6 +19,8 @@ export class Turn {
   hasEnded = false;
   /** The write has ended, and has not certainly failed. */
   mayHaveEffect = false;
+  /** The turn is that of an increment in a transaction which has read other keys. It waits like a read, but not for additions. */
+  passesAdditions = false;
 
   constructor(
     readonly operation: Operation,
@@ -28,7 +30,7 @@ export class Turn {
     readonly next: Turn | undefined,
   ) {}
 
-  /** Commits across replica sets take turns on a counter at the nodes anyway. If they did so there, they would abort each other. */
+  /** Whether this commit only increments the key, and the nodes can merge it. Other commits would abort each other at the counter. */
   get isSharedAddition(): boolean {
     return this.kind === addsInCommit && this.operation.hasOneReplicaSet === true;
   }
@@ -102,6 +104,7 @@ export class KeyQueue implements KeyEntry {
     const next: Turn[] = [];
     for (const turn of this.waiting!) {
       if (next.length === 0 && turn.kind === reads) starting.push(turn);
+      else if (turn.passesAdditions && next[0]!.isSharedAddition) starting.push(turn);
       else if (mayShareWave(turn, next)) next.push(turn);
       else break;
     }
@@ -134,7 +137,7 @@ export class KeyQueue implements KeyEntry {
 
 /**
  * A commit stands in several queues, so it passes no call. Otherwise two commits could wait for each other.
- * It shares a wave only with its neighbours in the queue, and only if they all just increment the key.
+ * It shares a wave only with its neighbours in the queue, and only if they all are shared additions.
  */
 function mayShareWave(turn: Turn, before: readonly Turn[]): boolean {
   const [first] = before;
