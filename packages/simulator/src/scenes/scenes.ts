@@ -7,6 +7,7 @@ import type { Layout, Zone } from './scene-cluster.js';
 import { slowLineConditions } from './slow-line-conditions.js';
 import { slowLinkConditions } from './slow-link-conditions.js';
 import { workConditions } from './work-conditions.js';
+import { writeConditions } from './write-conditions.js';
 import { zoneConditions } from './zone-conditions.js';
 
 /** One layout under one condition. Its name is `condition/layout`, or `condition/layout/zone` if it affects a node in that zone. */
@@ -45,6 +46,7 @@ const conditions = {
   ...slowLinkConditions,
   ...loadConditions,
   ...crowdConditions,
+  ...writeConditions,
 };
 
 export const sceneNames: readonly string[] = Object.entries(conditions).flatMap(([name, { variants }]) =>
