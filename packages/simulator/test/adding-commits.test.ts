@@ -39,7 +39,7 @@ const countsUpTo = (last: number) => range(last).map((index) => index + 1);
 
 it.each([
   { which: 'none', reads: () => false },
-  { which: 'every third', reads: (number: number) => number % 3 === 0 },
+  { which: 'every other', reads: (number: number) => number % 2 === 0 },
 ])('transactions that count their orders do not fall behind, if $which reads another key', ({ reads }) =>
   play(async (kv, { world }) => {
     const calls: Promise<number>[] = [];
@@ -53,7 +53,7 @@ it.each([
       calls.push(call.then(() => world.nowMs - beganAtMs));
       // This call makes the next commits wait, and they have to catch up.
       if (number === 5) calls.push(kv.increment('orders', 0).then(() => 0));
-      await world.sleep(10);
+      await world.sleep(5);
     }
     expect(Math.max(...(await Promise.all(calls)))).toBeLessThan(200);
     expect(await kv.get('orders')).toBe('60');
