@@ -7,8 +7,11 @@ import { layouts } from '../src/scenes/scenes.js';
 
 const range = (length: number) => Array.from({ length }, (_, index) => index);
 
-function play(scenario: (kv: KvClient, cluster: SceneCluster) => Promise<void>): Promise<void> {
-  const cluster = new SceneCluster({ layout: layouts.zones, seed: 1, partitions: 16 });
+function play(
+  scenario: (kv: KvClient, cluster: SceneCluster) => Promise<void>,
+  layout = layouts.zones,
+): Promise<void> {
+  const cluster = new SceneCluster({ layout, seed: 1, partitions: 16 });
   const { world, machines } = cluster;
   return world.run(async () => {
     await Promise.all(machines.map((machine) => cluster.start(machine)));
@@ -36,7 +39,7 @@ const countsUpTo = (last: number) => range(last).map((index) => index + 1);
 
 it.each([
   { which: 'none', reads: () => false },
-  { which: 'every third', reads: (number: number) => number % 3 === 0 },
+  { which: 'every other', reads: (number: number) => number % 2 === 0 },
 ])('transactions that count their orders do not fall behind, if $which reads another key', ({ reads }) =>
   play(async (kv, { world }) => {
     const calls: Promise<number>[] = [];
@@ -48,7 +51,9 @@ it.each([
         tx.increment('orders');
       });
       calls.push(call.then(() => world.nowMs - beganAtMs));
-      await world.sleep(10);
+      // This call makes the next commits wait, and they have to catch up.
+      if (number === 5) calls.push(kv.increment('orders', 0).then(() => 0));
+      await world.sleep(5);
     }
     expect(Math.max(...(await Promise.all(calls)))).toBeLessThan(200);
     expect(await kv.get('orders')).toBe('60');
@@ -62,6 +67,28 @@ it('a burst of more such commits than one wave takes gets each sum once', () =>
     expect(sorted(sums.slice(0, wave))).toEqual(countsUpTo(wave));
     expect(sorted(sums)).toEqual(countsUpTo(count));
   }));
+
+it("a new client's first burst runs side by side as soon as the client knows the ring", () =>
+  play(async (_, cluster) => {
+    const { world } = cluster;
+    const kv = cluster.connect('near');
+    const beganAtMs = world.nowMs;
+    await Promise.all(range(40).map((number) => storeOrder(kv, number)));
+    expect(world.nowMs - beganAtMs).toBeLessThan(400);
+  }));
+
+it('such commits take turns at the client if their keys have different replicas, so that none starves', () =>
+  play(
+    async (kv) => {
+      const sums: number[] = [];
+      const callers = range(4).map(async (caller) => {
+        for (const turn of range(5)) sums.push(await storeOrder(kv, 4 * turn + caller));
+      });
+      await Promise.all(callers);
+      expect(sorted(sums)).toEqual(countsUpTo(20));
+    },
+    { ...layouts.regions, nodes: 5 },
+  ));
 
 it('a put of the counter follows the commits before it, and precedes those after it', () =>
   play(async (kv) => {

@@ -19,6 +19,8 @@ export class Turn {
   hasEnded = false;
   /** The write has ended, and has not certainly failed. */
   mayHaveEffect = false;
+  /** The turn is that of an increment in a transaction which has read other keys. It waits like a read, but not for additions. */
+  passesAdditions = false;
 
   constructor(
     readonly operation: Operation,
@@ -27,6 +29,11 @@ export class Turn {
     /** The same operation's turn on another key. */
     readonly next: Turn | undefined,
   ) {}
+
+  /** Whether this commit only increments the key, and the nodes can merge it. Other commits would abort each other at the counter. */
+  get isSharedAddition(): boolean {
+    return this.kind === addsInCommit && this.operation.hasOneReplicaSet === true;
+  }
 }
 
 /** Keeps the next wave of a queue back. */
@@ -62,6 +69,8 @@ export class KeyQueue implements KeyEntry {
   hold: Hold | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
   mixedWave: readonly Turn[] | undefined = undefined;
+  /** Whether the current wave consists of shared additions. */
+  isAdding = false;
 
   constructor(
     readonly key: Buffer,
@@ -78,7 +87,7 @@ export class KeyQueue implements KeyEntry {
 
   /** Whether a commit that only increments the key may join the wave in flight. It must not pass a waiting call, which could starve. */
   get isOpenToAdditions(): boolean {
-    if (this.kind !== addsInCommit || this.inFlight >= addingCommitsMax) return false;
+    if (!this.isAdding || this.inFlight >= addingCommitsMax) return false;
     return !this.waiting?.size && this.blockage === undefined;
   }
 
@@ -95,6 +104,7 @@ export class KeyQueue implements KeyEntry {
     const next: Turn[] = [];
     for (const turn of this.waiting!) {
       if (next.length === 0 && turn.kind === reads) starting.push(turn);
+      else if (turn.passesAdditions && next[0]!.isSharedAddition) starting.push(turn);
       else if (mayShareWave(turn, next)) next.push(turn);
       else break;
     }
@@ -119,6 +129,7 @@ export class KeyQueue implements KeyEntry {
     this.inFlight = isMerged ? 1 : wave.length;
     this.level = run[0]!.consistency;
     this.kind = wave[0]!.kind;
+    this.isAdding = wave[0]!.isSharedAddition;
     this.wave = isMerged ? wave.slice(-1) : wave;
     return this.wave;
   }
@@ -126,13 +137,13 @@ export class KeyQueue implements KeyEntry {
 
 /**
  * A commit stands in several queues, so it passes no call. Otherwise two commits could wait for each other.
- * It shares a wave only with its neighbours in the queue, and only if they all just increment the key.
+ * It shares a wave only with its neighbours in the queue, and only if they all are shared additions.
  */
-function mayShareWave({ kind }: Turn, before: readonly Turn[]): boolean {
-  if (before.length === 0) return true;
-  const firstKind = before[0]!.kind;
-  if (kind === addsInCommit) return firstKind === addsInCommit && before.length < addingCommitsMax;
-  return before.length < waveMax && !isOfCommit(kind) && !isOfCommit(firstKind);
+function mayShareWave(turn: Turn, before: readonly Turn[]): boolean {
+  const [first] = before;
+  if (first === undefined) return true;
+  if (first.isSharedAddition) return turn.isSharedAddition && before.length < addingCommitsMax;
+  return before.length < waveMax && !isOfCommit(turn.kind) && !isOfCommit(first.kind);
 }
 
 /** Returns whether the runs can be sent one after the other, at the recent latencies. */
