@@ -153,6 +153,15 @@ describe.each(rewrites)('%s beside steady puts', (_name, rewrite) => {
       ),
   );
 
+  it("succeeds beside its own client's commits, which pass its hold at the nodes", () =>
+    run('local', async (world) => {
+      const [kv, writer] = [await warmedUp(world.client(), world), world.client()];
+      const commit = () => kv.commit({ writes: [{ type: 'put', key: 'key', value: 'own' }] });
+      const puts = steadily(world, 15, (count) => (count % 2 === 0 ? commit() : writer.put('key', 'other')));
+      await rewrite(kv, slowly(world, 40));
+      expect((await puts.stop()).longestMs).toBeLessThan(200);
+    }));
+
   it('takes no hold while its function outlasts one, and takes one when the function gets faster', () =>
     run('local', async (world) => {
       const [kv, writer] = [world.client(), await warmedUp(world.client(), world)];

@@ -56,6 +56,7 @@ export class Contender {
   async prepareRetry(name: KeyName, losses: number): Promise<boolean> {
     if (this.hasHeldAttemptsLeft) {
       this.#held!.attempts += 1;
+      this.#held!.hold.holdOwnWrites();
       return false;
     }
     this.release();
@@ -66,6 +67,7 @@ export class Contender {
     (this.#lossesAtHold ??= new Map()).set(name, losses);
     const hold = await this.#step((bounds) => this.#holds.take(name, bounds));
     this.#held = { name, hold, attempts: 1 };
+    hold.holdOwnWrites();
     return true;
   }
 
