@@ -16,7 +16,12 @@ export interface ClientTransactionsPorts {
   readonly client: KvClient;
   readonly world: World;
   readonly evidence: EvidenceCollector;
+  /** Sleeps on the client's own timers. */
+  sleep(delayMs: number): Promise<void>;
 }
+
+/** The function of an `update` takes this long besides its read. */
+const updateRunMs = 20;
 
 /** What an operation has found and done so far. */
 interface Facts {
@@ -49,6 +54,7 @@ export class ClientTransactions {
       return this.#record(name, async (facts) => {
         facts.reads = await readAtomically(this.#ports.client, operation, limits);
       });
+    if (kind === 'update') return this.#record(name, (facts) => this.#update(operation, limits, facts));
     if (kind === 'audit') return this.#record(name, (facts) => this.#audit(limits, facts));
     if (keyUseOf(key) === 'account')
       return this.#record(name, (facts) => this.#transfer(operation, limits, facts));
@@ -200,6 +206,25 @@ export class ClientTransactions {
         return { key: read.key, value, ttlMs: 0 };
       });
     }, limits);
+  }
+
+  /** The function of `update` is not told the version that it has read, so it reads the entry again. That also makes it lose often. */
+  async #update({ id, key }: PlannedOperation, limits: Limits, facts: Facts): Promise<void> {
+    const { client, evidence } = this.#ports;
+    const state = { attempts: 0, isOutdated: false };
+    const change = async (value: string | undefined): Promise<string> => {
+      facts.writes = [];
+      const entry = await client.getEntry(key, { ...limits, consistency: 'linearizable' });
+      await this.#ports.sleep(updateRunMs);
+      state.attempts += 1;
+      state.isOutdated = entry?.value !== value;
+      const written = `v${id}.${state.attempts}`;
+      Object.assign(facts, { reads: [{ key, entry }], writes: [{ key, value: written, ttlMs: 0 }] });
+      return written;
+    };
+    await client.update(key, change, limits);
+    if (state.isOutdated)
+      evidence.object('serial-order', key, 'an update is applied although its key had changed');
   }
 
   async #audit(limits: Limits, facts: Facts): Promise<void> {

@@ -97,7 +97,7 @@ export class SimulatedClient {
     this.#updates = new ClientUpdates(number, { ...ports, client: this.#client, sleep });
     const note = (id: number, what: () => string): void => this.#note(id, what);
     this.#writes = new ClientWrites(number, { ...ports, client: this.#client, note });
-    this.#transactions = new ClientTransactions(this.host, { ...ports, client: this.#client });
+    this.#transactions = new ClientTransactions(this.host, { ...ports, client: this.#client, sleep });
   }
 
   /** The client itself, for updates and commits of keys that are outside of every history. */

@@ -35,7 +35,7 @@ export async function raceWrites(stage: Stage, beside?: (stage: Stage) => unknow
   };
   await Promise.all([
     ...clients.map((client) => repeat(() => move(stage, client, keys), [0, 0, 1, 5, 20, 150])),
-    repeat(() => strike(stage, stage.pick(mishaps)!), [20, 60, 150]),
+    repeat(() => strike(stage), [20, 60, 150]),
     stage.sleep(stage.between(300, raceMs / 2)).then(() => (beside ?? loseNode)(stage)),
   ]);
   for (const client of clients) await client.close();
@@ -85,7 +85,9 @@ function otherMoves(stage: Stage, key: string, { plain, mixed, serial }: Keys): 
   ])!;
 }
 
-async function strike(stage: Stage, mishap: Mishap): Promise<void> {
+/** Lets one short fault strike one member. */
+export async function strike(stage: Stage): Promise<void> {
+  const mishap = stage.pick(mishaps)!;
   const victim = stage.pick(stage.members)!;
   await mishap(
     stage,
@@ -114,7 +116,7 @@ async function freeze(stage: Stage, victim: Machine): Promise<void> {
   await stage.sleep(forMs);
 }
 
-function loseNode(stage: Stage): Promise<void> {
+export function loseNode(stage: Stage): Promise<void> {
   const victim = stage.pick(stage.members)!;
   return stage.chance(0.3) ? stage.lose(victim) : stage.restart(victim);
 }
