@@ -9,7 +9,7 @@ import { overloadProfiles } from './overload-profiles.js';
 import type { Profile } from './profile.js';
 import { groupProfiles, queueProfiles } from './queue-profiles.js';
 import { quotaProfiles } from './quota-profiles.js';
-import { transactionProfiles } from './transaction-profiles.js';
+import { heldUpdates, transactionProfiles } from './transaction-profiles.js';
 import { updateProfiles } from './update-profiles.js';
 import { drifting, regions, shortTimeouts, zoneProfiles, zonePurgingProfiles } from './zone-profiles.js';
 
@@ -469,6 +469,7 @@ export const profiles = {
   ...groupProfiles,
   'hidden-old-copies': { ...harmedCopies, ...hiddenOldCopies },
   'volume-snapshots': { ...harmedCopies, ...volumeSnapshots },
+  'held-updates': heldUpdates,
 } as const satisfies Record<string, Profile>;
 
 export type ProfileName = keyof typeof profiles;
