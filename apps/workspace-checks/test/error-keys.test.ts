@@ -27,6 +27,18 @@ const errorOf = (call: Promise<unknown>): Promise<KvError> =>
     (error: unknown) => error as KvError,
   );
 
+it('an update that fails under a hold names no place', async () => {
+  const rival = cluster.client();
+  let runs = 0;
+  const change = async (): Promise<string> => {
+    if ((runs += 1) > 8) return 'x'.repeat(3_000);
+    await rival.put('full:old', 'x'.repeat(2_000));
+    return 'short';
+  };
+  const error = await errorOf(client.update('full:old', change));
+  expect([runs, error.code, error.key, error.place]).toEqual([9, 'memory-full', 'full:old', undefined]);
+});
+
 it.each([
   ['a full quota', 'memory-full', [put('a'), put('full:secret'), put('b')], 1],
   ['a full quota on its only key', 'memory-full', [put('full:secret')], 0],

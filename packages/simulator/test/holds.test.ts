@@ -94,6 +94,47 @@ describe('a held write', () => {
     }),
   );
 
+  it.each([
+    { layout: 'local', nodes: 3, timeoutMs: 100 },
+    { layout: 'local', nodes: 4, timeoutMs: 50 },
+    { layout: 'regions', nodes: 3, timeoutMs: 1_000 },
+  ] as const)(
+    "lets its client's next write succeed within $timeoutMs ms, on $nodes nodes in the layout $layout",
+    ({ layout, nodes, timeoutMs }) =>
+      run(
+        layout,
+        async (world) => {
+          const [holder, kv] = [world.client(), await warmedUp(world.client(), world)];
+          for (const earlier of Object.values(writes)) {
+            for (const later of [writes.increments!, writes.puts!, writes.commits!]) {
+              await later(kv, 5_000, 0);
+              await holder.holdKeys(['key']);
+              const held = [0, 1].map((count) => earlier(kv, 5_000, count));
+              await world.sleep(5);
+              const beganAtMs = world.nowMs();
+              await later(kv, timeoutMs, 0);
+              expect(world.nowMs() - beganAtMs).toBeLessThan(timeoutMs);
+              await Promise.all(held);
+              await world.sleep(1_500);
+            }
+          }
+        },
+        nodes,
+      ),
+  );
+
+  it('goes ahead in call order for a write of another key that waits for it through a commit, and the hold stays', () =>
+    run('local', async (world) => {
+      const kv = await warmedUp(world.client(), world);
+      await world.client().holdKeys(['key']);
+      const heldAtMs = world.nowMs();
+      const earlier = [kv.put('key', '10'), writes.commits!(kv, 5_000, 0)];
+      expect(Number(await kv.increment('other', 1, { timeoutMs: 100 }))).toBe(2);
+      await Promise.all(earlier);
+      expect(Number(await kv.increment('key'))).toBe(12);
+      expect(world.nowMs() - heldAtMs).toBeGreaterThan(190);
+    }));
+
   it("succeeds with a short timeout while its own client's transaction holds the key", () =>
     run('local', async (world) => {
       const kv = await warmedUp(world.client(), world);

@@ -8,6 +8,7 @@ import { overloadedRetryMs } from '../limits/load.js';
 import { closedError } from '../nodes/health/failure.js';
 import type { Contact } from '../nodes/health/member.js';
 import type { Sickness } from '../nodes/health/sickness.js';
+import { GoAhead } from './kinds/atomic-read.js';
 import { createOperationIds } from './kinds/operation-ids.js';
 import type { AttemptPorts, RoutingPorts } from './lifecycle/attempt-ports.js';
 import { BackPressure } from './lifecycle/back-pressure.js';
@@ -56,6 +57,8 @@ export class Attempts {
       overload: this.overload,
       backPressure: this.backPressure,
       nearStalls: this.#nearStalls,
+      sendGoAhead: (contact, key) =>
+        void this.run(new GoAhead(contact, key, this.ports.nextUpdateId())).catch(() => undefined),
       nextUpdateId: () => (this.#updateIds ??= createOperationIds(ports.random))(),
       onOver: (bytes) => this.#countOver(bytes),
     };

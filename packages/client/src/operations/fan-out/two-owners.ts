@@ -101,6 +101,7 @@ export class Pair<R> implements Divided {
   readonly timeoutMs: number;
   readonly holdWaitMs: number | undefined;
   readonly bytes: number;
+  readonly contacts: readonly Contact[];
   readonly #owner: PairOwner<R>;
   readonly #compare: Question<R>['compare'];
   readonly #first: Part;
@@ -114,6 +115,7 @@ export class Pair<R> implements Divided {
     this.timeoutMs = owner.timeoutMs;
     this.holdWaitMs = owner.holdWaitMs;
     this.bytes = owner.bytes;
+    this.contacts = contacts;
     this.#owner = owner;
     this.#compare = compare;
     this.#first = new Part(this, messages[0], contacts[0]);

@@ -11,6 +11,8 @@ import {
   unpackEntries,
 } from '@kv/proto';
 
+import { holdEndTimeoutMs } from '../../limits/retries.js';
+import type { Contact } from '../../nodes/health/member.js';
 import { Operation } from '../lifecycle/base-operation.js';
 import type { Bounds } from '../lifecycle/operation-traits.js';
 import { reads } from '../ordering/ordered.js';
@@ -75,6 +77,7 @@ export interface HoldChange {
   /** The request ends the hold if there are no keys. */
   readonly keys: readonly Buffer[];
   readonly forCommit: boolean;
+  readonly goAheadKey?: Buffer;
 }
 
 /** Begins or ends a hold (protocol rule *Holds*). Its result is how long a hold lasts, if the node tells that. */
@@ -85,11 +88,11 @@ export class HoldCall extends Operation<number | undefined, HoldResponse> {
   readonly #keyCount: number;
 
   /** @param key The request goes to an owner of this key. */
-  constructor(key: Buffer, { id, keys, forCommit }: HoldChange, bounds: Bounds) {
+  constructor(key: Buffer, { id, keys, forCommit, goAheadKey }: HoldChange, bounds: Bounds) {
     const packed = packKeys(keys.map((each) => ({ key: each, omitsValue: true })));
     super(key, packed.length, bounds);
     this.#keyCount = keys.length;
-    this.hold = { keys: packed, operationId: id, forCommit };
+    this.hold = { keys: packed, operationId: id, forCommit, goAheadKey };
   }
 
   override get mayTakeLong(): boolean {
@@ -110,5 +113,25 @@ export class HoldCall extends Operation<number | undefined, HoldResponse> {
 
   protected decode({ lengthMs }: HoldResponse): number | undefined {
     return lengthMs;
+  }
+}
+
+/** Lets the writes of a key go ahead that wait at one node (protocol rule *Going ahead*). For a node of 0.17 it ends an unknown hold. */
+export class GoAhead extends HoldCall {
+  readonly #node: Contact;
+
+  constructor(node: Contact, goAheadKey: Buffer, id: Buffer) {
+    const bounds = { timeoutMs: holdEndTimeoutMs, signal: undefined, isUrgent: true };
+    // The operation has no key of its own, so diagnostics do not report it as a call.
+    super(Buffer.alloc(0), { id, keys: [], forCommit: false, goAheadKey }, bounds);
+    this.#node = node;
+  }
+
+  override get firstContact(): Contact {
+    return this.#node;
+  }
+
+  override get isRetried(): boolean {
+    return false;
   }
 }

@@ -6,6 +6,7 @@ import type { Window } from '../../nodes/batching/window.js';
 import type { Contact } from '../../nodes/health/member.js';
 import { Pair, type PairOwner, type PairVerdict, type Question } from '../fan-out/two-owners.js';
 import type { AttemptPorts } from './attempt-ports.js';
+import { overdueAtMs } from './hold-wait.js';
 import type { Latency } from './latencies.js';
 import { type Bounds, OperationTraits } from './operation-traits.js';
 import { atNode, type State, type Transition, transitions } from './transitions.js';
@@ -87,6 +88,7 @@ export abstract class AttemptState<R = unknown> extends OperationTraits implemen
     this.#contact = undefined;
     this.#hasWaited = true;
     this.#holdUntilDeadline(nowMs);
+    this.ports.schedule.set(this, overdueAtMs(this), nowMs);
     return true;
   }
 

@@ -63,8 +63,12 @@ export class KeyQueue implements KeyEntry {
   run: readonly Operation[] | undefined = undefined;
   /** Why the queue does not advance. A call that runs out of time without an attempt of its own reports it. */
   failure: KvError | undefined = undefined;
-  /** The writes that were sent last. A write that has not waited is listed only once it meets an obstacle. */
+  /** The writes that were sent last. A write that has not waited is listed only if it has joined others, or once it meets an obstacle. */
   wave: readonly Turn[] | undefined = undefined;
+  /** The write that has begun the current wave without waiting. */
+  opener: Turn | undefined = undefined;
+  /** The calls that have waited here too long. No write of the queue waits for holds until they have ended, or as reads have begun. */
+  overdue: Set<Turn> | undefined = undefined;
   blockage: QueueBlockage | undefined = undefined;
   hold: Hold | undefined = undefined;
   /** The current wave, if it has writes of several kinds. */
@@ -89,6 +93,10 @@ export class KeyQueue implements KeyEntry {
   get isOpenToAdditions(): boolean {
     if (!this.isAdding || this.inFlight >= addingCommitsMax) return false;
     return !this.waiting?.size && this.blockage === undefined;
+  }
+
+  get isOverdue(): boolean {
+    return this.overdue !== undefined && this.overdue.size > 0;
   }
 
   /** Lists a write of the wave in flight in `wave`, and returns that list. */
@@ -124,6 +132,7 @@ export class KeyQueue implements KeyEntry {
     const run = wave.map(({ operation }) => operation);
     const isMerged = !isMixed && run.length > 1 && run.at(-1)!.merge?.(run) === true;
     if (isMixed) for (const operation of run) operation.sendAsUpdate?.();
+    this.opener = undefined;
     this.run = isMerged ? run : undefined;
     this.mixedWave = isMixed ? wave : undefined;
     this.inFlight = isMerged ? 1 : wave.length;

@@ -44,6 +44,8 @@ const clientBytes = 8;
 export class HeldKeys {
   readonly #ports: HeldKeysPorts;
   readonly #holds = new Map<string, Hold>();
+  /** For each waiting write, in the order of arrival: the function that lets it go ahead, and the hashes of its keys. */
+  readonly #waiting = new Map<() => void, readonly number[]>();
 
   constructor(ports: HeldKeysPorts) {
     this.#ports = ports;
@@ -81,7 +83,8 @@ export class HeldKeys {
    * holds could starve it. No safety rests on a hold, so the write goes ahead while it still has the time to succeed.
    */
   delay(write: ArrivingWrite, goOn: (waitedMs: number) => void): boolean {
-    const met = this.#holdsAgainst(write);
+    const hashes = hashesOf(write.keys.map(({ key }) => key));
+    const met = this.#holdsAgainst(hashes, write.commitId);
     if (met.length === 0) return false;
     const { clock, timers, travelMs } = this.#ports;
     const waitMs = waitMsOf(write, travelMs());
@@ -89,6 +92,7 @@ export class HeldKeys {
     const cameAtMs = clock.monotonicMs();
     const goAhead = (): void => {
       cancelTimer();
+      this.#waiting.delete(goAhead);
       for (const { waiting } of met) waiting.delete(onEnd);
       goOn(clock.monotonicMs() - cameAtMs);
     };
@@ -99,7 +103,14 @@ export class HeldKeys {
     };
     const cancelTimer = timers.after(waitMs, goAhead);
     for (const { waiting } of met) waiting.add(onEnd);
+    this.#waiting.set(goAhead, hashes);
     return true;
+  }
+
+  /** Ends the wait of the writes of this key. The holds stay in force for later writes. */
+  letGoAhead(key: Uint8Array): void {
+    const hash = hashKey(key) >>> 0;
+    for (const [goAhead, hashes] of this.#waiting) if (hashes.includes(hash)) goAhead();
   }
 
   endAll(): void {
@@ -107,8 +118,7 @@ export class HeldKeys {
   }
 
   /** A holder's commit passes all holds that are for commits, or two holders would wait for each other. */
-  #holdsAgainst({ keys, commitId }: ArrivingWrite): Hold[] {
-    const hashes = hashesOf(keys.map(({ key }) => key));
+  #holdsAgainst(hashes: readonly number[], commitId: Uint8Array | undefined): Hold[] {
     const met = [...this.#holds.values()].filter(({ keyHashes }) =>
       hashes.some((hash) => keyHashes.has(hash)),
     );
