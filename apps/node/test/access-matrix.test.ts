@@ -6,6 +6,7 @@ import {
   CommitRequest,
   DeleteIfRequest,
   GetRequest,
+  kvErrorFromMessage,
   Operation,
   packKeys,
   PreviousState,
@@ -281,6 +282,17 @@ it('a fence tells the sum of an increment only to those who may read it', async 
     SessionResponse.decode(await client.first('/kv.v1.KV/Session', request, as(user))).results[0]!.fence;
   expect(await answerTo('admin')).toMatchObject({ version, sum: '7', previous: PreviousState.NONE });
   expect(await answerTo('writer')).toMatchObject({ version, sum: undefined, previous: undefined });
+});
+
+it.each([
+  ['reader', 'app:held', 'permission-denied'],
+  ['writer', 'other:held', 'permission-denied'],
+  ['writer', 'app:held', undefined],
+])('only a writer of a key lets its held writes go ahead: the %s of %s', async (user, key, code) => {
+  const hold = { operationId: Buffer.alloc(16, 2), goAheadKey: Buffer.from(key) };
+  const request = SessionRequest.encode(SessionRequest.create({ operations: [{ id: 1, hold }] })).finish();
+  const { results } = SessionResponse.decode(await client.first('/kv.v1.KV/Session', request, as(user)));
+  expect(results[0]!.error && kvErrorFromMessage(results[0]!.error).code).toBe(code);
 });
 
 it.each([

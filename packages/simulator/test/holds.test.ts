@@ -49,7 +49,9 @@ function steadily(
   };
 }
 
-const writes: Record<string, (kv: KvClient, timeoutMs: number, count: number) => Promise<unknown>> = {
+type Write = (kv: KvClient, timeoutMs: number, count: number) => Promise<unknown>;
+
+const writes: Record<'increments' | 'puts' | 'puts at quorum' | 'puts and increments' | 'commits', Write> = {
   increments: (kv, timeoutMs) => kv.increment('key', 1, { timeoutMs }),
   puts: (kv, timeoutMs) => kv.put('key', '1', { timeoutMs }),
   'puts at quorum': (kv, timeoutMs) => kv.put('key', '1', { timeoutMs, consistency: 'quorum' }),
@@ -106,7 +108,7 @@ describe('a held write', () => {
         async (world) => {
           const [holder, kv] = [world.client(), await warmedUp(world.client(), world)];
           for (const earlier of Object.values(writes)) {
-            for (const later of [writes.increments!, writes.puts!, writes.commits!]) {
+            for (const later of [writes.increments, writes.puts, writes.commits]) {
               await later(kv, 5_000, 0);
               await holder.holdKeys(['key']);
               const held = [0, 1].map((count) => earlier(kv, 5_000, count));
@@ -128,10 +130,10 @@ describe('a held write', () => {
       const kv = await warmedUp(world.client(), world);
       await world.client().holdKeys(['key']);
       const heldAtMs = world.nowMs();
-      const earlier = [kv.put('key', '10'), writes.commits!(kv, 5_000, 0)];
-      expect(Number(await kv.increment('other', 1, { timeoutMs: 100 }))).toBe(2);
+      const earlier = [kv.put('key', '10'), writes.commits(kv, 5_000, 0)];
+      expect(await kv.increment('other', 1, { timeoutMs: 100 })).toBe(2);
       await Promise.all(earlier);
-      expect(Number(await kv.increment('key'))).toBe(12);
+      expect(await kv.increment('key')).toBe(12);
       expect(world.nowMs() - heldAtMs).toBeGreaterThan(190);
     }));
 
