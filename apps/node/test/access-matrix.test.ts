@@ -202,7 +202,7 @@ it('has an entry for every method, every operation of a session, and every route
   const served = servedMethods(services, { healthState: HealthState(), logger: createRecordingLogger() });
   expect(new Set(served.keys())).toEqual(new Set(Object.keys(methods)));
   expect(new Set(Object.keys(Operation.create()))).toEqual(
-    new Set(['id', 'timeoutMs', ...Object.keys(operations)]),
+    new Set(['id', 'timeoutMs', 'holdWaitMs', ...Object.keys(operations)]),
   );
   const routed = createRoutes({ services, files: new Map([['/', {}]]) } as unknown as RouteSources);
   expect(new Set(Object.keys(routed))).toEqual(new Set(Object.keys(routes)));
