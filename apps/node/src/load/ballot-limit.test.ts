@@ -57,12 +57,14 @@ describe('the ballot limit', () => {
     expect(state.running).toBe(8 * ballotLimitMin);
   });
 
-  it('neither grows nor refuses while a prompt node waits for the ceiling of its clock', async () => {
+  it('grows slowly and refuses nothing while a prompt node waits for the ceiling of its clock', async () => {
     const { enter, state, timers, refusals } = openLimit();
     state.isRaisingCeiling = true;
     await enter(100);
     await timers.advanceAsync(2 * boundedWaitMs);
-    expect([state.running, refusals.length]).toEqual([ballotLimitMin, 0]);
+    expect(refusals).toEqual([]);
+    expect(state.running).toBeGreaterThan(2 * ballotLimitMin);
+    expect(state.running).toBeLessThan(4 * ballotLimitMin);
   });
 
   it('grows slowly after the loop was delayed', async () => {
@@ -72,6 +74,15 @@ describe('the ballot limit', () => {
     await timers.advanceAsync(100);
     expect(state.running).toBeGreaterThan(ballotLimitMin);
     expect(state.running).toBeLessThan(2 * ballotLimitMin);
+  });
+
+  it('doubles again after a pause, once the node has begun many keys in a prompt tick', async () => {
+    const { enter, finish, state, timers, blockLoop } = openLimit();
+    await enter(1_000);
+    await blockLoop(ballotTickMsMax + 1);
+    await finish();
+    await timers.advanceAsync(3 * ballotTickMs);
+    expect(state.running).toBe(8 * ballotLimitMin);
   });
 
   it('halves after a long tick, and refuses the keys that have waited through it', async () => {

@@ -32,10 +32,13 @@ const ballotTickMsPrompt = 2 * loopDelayMsTarget;
 /** A longer tick lowers the ballot limit. A container's CPU limit alone stops a process for less than this. */
 export const ballotTickMsMax = 100;
 
+/** A tick that begins keys at this rate proves that the node is fast, so an earlier long tick was only a pause of the process. */
+const fastKeysPerMs = 3;
+
 export interface BallotLimitPorts {
   readonly clock: Pick<Clock, 'monotonicMs'>;
   readonly timers: Pick<Timers, 'after'>;
-  /** Returns whether ballots may be waiting for the clock's ceiling. They have then not used the CPU yet, so a prompt loop proves nothing. */
+  /** Returns whether new ballots have to wait for the clock's ceiling. They have then not used the CPU yet, so a prompt loop proves nothing. */
   readonly isRaisingCeiling: () => boolean;
   /** Returns the time to allow for a round trip to the farthest peer, or 0 on a local network. */
   readonly travelMs: () => number;
@@ -46,6 +49,7 @@ interface Waiting {
   readonly sinceMs: number;
   readonly begin: () => void;
   readonly refuse: (error: KvError) => void;
+  wasRefused?: boolean;
 }
 
 export class BallotLimit {
@@ -54,6 +58,7 @@ export class BallotLimit {
   readonly #waiting = new Set<Waiting>();
   #limit = ballotLimitMin;
   #running = 0;
+  #keysInTick = 0;
   #isTickDue = false;
   #tickedAtMs = -Infinity;
   #delayedAtMs = -Infinity;
@@ -71,6 +76,7 @@ export class BallotLimit {
     if (this.#running >= ballotLimitMin) this.#tickLater();
     if (this.#running < this.#limit) {
       this.#running += places;
+      this.#keysInTick += 1;
       return undefined;
     }
     const sinceMs = this.#ports.clock.monotonicMs();
@@ -103,6 +109,8 @@ export class BallotLimit {
       if (this.#running >= this.#limit) return;
       this.#waiting.delete(next);
       this.#running += next.places;
+      // A refused key may have no work left, so it proves no speed.
+      if (next.wasRefused !== true) this.#keysInTick += 1;
       next.begin();
     }
   }
@@ -112,33 +120,38 @@ export class BallotLimit {
     this.#isTickDue = true;
     const { clock, timers } = this.#ports;
     const sinceMs = clock.monotonicMs();
+    this.#keysInTick = 0;
     if (sinceMs - this.#tickedAtMs > quietMs) this.#limit = ballotLimitMin;
     timers.after(ballotTickMs, () => {
       this.#isTickDue = false;
       const nowMs = clock.monotonicMs();
       this.#tickedAtMs = nowMs;
       this.#adjust(nowMs - sinceMs, nowMs);
-      this.#serve();
       if (this.#running >= ballotLimitMin) this.#tickLater();
+      this.#serve();
     });
   }
 
   #adjust(tickMs: number, nowMs: number): void {
+    const isRaisingCeiling = this.#ports.isRaisingCeiling();
     if (tickMs > ballotTickMsPrompt) this.#delayedAtMs = nowMs;
+    else if (!isRaisingCeiling && this.#keysInTick >= fastKeysPerMs * Math.max(tickMs, ballotTickMs))
+      this.#delayedAtMs = -Infinity;
     const isBusy = nowMs - this.#delayedAtMs <= quietMs;
     // Far peers answer in large batches, and the limit has to cover their round trips. Otherwise the CPU would idle after each long tick.
     const tickMsMax = ballotTickMsMax + Math.min(ballotTickMsMax, this.#ports.travelMs());
     if (tickMs > tickMsMax)
       this.#limit = Math.max(ballotLimitMin, this.#limit * Math.max(1 / 2, tickMsMax / tickMs));
-    else if (this.#waiting.size > 0 && !this.#ports.isRaisingCeiling())
-      this.#limit *= isBusy ? workGrowthMax ** (tickMs / workLimitIntervalMs) : 2;
+    else if (this.#waiting.size > 0)
+      this.#limit *= isBusy || isRaisingCeiling ? workGrowthMax ** (tickMs / workLimitIntervalMs) : 2;
     if (isBusy) this.#refuseOverdue(nowMs);
   }
 
   #refuseOverdue(nowMs: number): void {
-    for (const { sinceMs, refuse } of this.#waiting) {
-      if (nowMs - sinceMs <= boundedWaitMs) return;
-      refuse(overloaded);
+    for (const waiting of this.#waiting) {
+      if (nowMs - waiting.sinceMs <= boundedWaitMs) return;
+      waiting.wasRefused = true;
+      waiting.refuse(overloaded);
     }
   }
 }

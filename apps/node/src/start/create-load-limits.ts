@@ -9,7 +9,7 @@ export function createLoadLimits(
   { instantClock, hlc, travelMs }: Clocks & Pick<BallotLimitPorts, 'travelMs'>,
   { workLimitMin }: NodeComposition,
 ): Pick<NodeParts, 'workLimit' | 'ballotLimit'> {
-  const isRaisingCeiling = (): boolean => hlc.ceilingDue() !== undefined;
+  const isRaisingCeiling = (): boolean => hlc.ceilingDue() !== undefined && hlc.current() > hlc.ceiling();
   return {
     workLimit: new WorkLimit({ ...ports, clock: instantClock }, workLimitMin),
     ballotLimit: new BallotLimit({ ...ports, isRaisingCeiling, travelMs }),
