@@ -30,3 +30,23 @@ it('a forwarded update that is stuck holds the limit for a second only', () => {
 it('the limit stays near what is used', () => {
   expect(openController().limitAfter(100, 1_000)).toBeLessThanOrEqual(3_000);
 });
+
+it('a node whose loop is delayed twice by little work is slow for a second, and its limit grows slowly', () => {
+  const controller = new LimitController(256);
+  controller.adjust({ nowMs: 0, loopDelayMs: 12, demand: Infinity });
+  expect(controller.isSlowAt(0)).toBe(false);
+  controller.adjust({ nowMs: 100, loopDelayMs: 12, demand: Infinity });
+  expect(controller.limit).toBeCloseTo(1.1 * 384);
+  expect([controller.isSlowAt(1_100), controller.isSlowAt(1_101)]).toEqual([true, false]);
+});
+
+it('a node is not slow if much work delays its loop, or if the delay is that of a home', () => {
+  const { controller, limitAfter } = openController();
+  limitAfter(6);
+  for (const nowMs of [700, 800]) controller.adjust({ nowMs, loopDelayMs: 25, demand: Infinity });
+  for (let nowMs = 900; nowMs <= 1_500; nowMs += 100) {
+    controller.heard(100);
+    controller.adjust({ nowMs, loopDelayMs: 0, demand: Infinity });
+  }
+  expect([controller.limit, controller.isSlowAt(1_500)]).toEqual([256, false]);
+});

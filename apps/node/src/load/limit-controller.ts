@@ -1,4 +1,4 @@
-import { loopDelayMsTarget, workGrowthMax, workLimitIntervalMs } from '../limits.js';
+import { loopDelayMsTarget, workGrowthMax, workLimitIntervalMs, workLimitMin } from '../limits.js';
 
 export interface LoadSample {
   readonly nowMs: number;
@@ -9,6 +9,13 @@ export interface LoadSample {
 
 /** After this time without a sample, the limit and the delay are out of date. */
 export const quietMs = 10 * workLimitIntervalMs;
+
+/** A node is slow if so little work delays its own event loop by so much. A fast node needs several times that work (rule *Slow nodes*). */
+const slowLimitMax = 4 * workLimitMin;
+const slowLoopDelayMsMin = 10;
+
+/** The limit of a slow node grows by this factor at most, because its loop also idles while it waits for equally slow peers. */
+const slowGrowthMax = 1.1;
 
 /**
  * Computes the work limit from the delay of the event loops (rule *Work limit*). More work would finish no sooner:
@@ -22,6 +29,8 @@ export class LimitController {
   isAwaitingHome = false;
   #adjustedAtMs = -Infinity;
   #delayMs = 0;
+  #seemedSlowAtMs = -Infinity;
+  #slowAtMs = -Infinity;
   /** The longest delay that was heard of since the last adjustment. */
   #heardDelayMs: number | undefined = undefined;
   /** When an update last went to another member, unless an answer has come since. */
@@ -33,6 +42,10 @@ export class LimitController {
 
   delayMsAt(nowMs: number): number {
     return nowMs - this.#adjustedAtMs <= quietMs ? this.#delayMs : 0;
+  }
+
+  isSlowAt(nowMs: number): boolean {
+    return nowMs - this.#slowAtMs <= quietMs;
   }
 
   isDue(nowMs: number): boolean {
@@ -57,8 +70,14 @@ export class LimitController {
     const homeDelayMs = this.#heardDelayMs ?? (nowMs - this.#forwardedAtMs < quietMs ? loopDelayMsTarget : 0);
     this.#delayMs = Math.max(loopDelayMs, homeDelayMs, fadedMs);
     this.isAwaitingHome = this.#heardDelayMs === undefined && homeDelayMs > Math.max(loopDelayMs, fadedMs);
+    if (loopDelayMs >= slowLoopDelayMsMin && this.limit <= slowLimitMax) {
+      // A single delay may be a pause of the process.
+      if (nowMs - this.#seemedSlowAtMs <= quietMs) this.#slowAtMs = nowMs;
+      this.#seemedSlowAtMs = nowMs;
+    }
+    const usedGrowthMax = this.isSlowAt(nowMs) ? slowGrowthMax : workGrowthMax;
     // A limit that was not used lately says nothing about what the node can do.
-    const growthMax = this.limit < 2 * demand ? workGrowthMax : 0.9;
+    const growthMax = this.limit < 2 * demand ? usedGrowthMax : 0.9;
     const factor = Math.max(1 / 2, Math.min(growthMax, loopDelayMsTarget / this.#delayMs));
     this.limit =
       passedMs > quietMs ? this.limitMin * workGrowthMax : Math.max(this.limitMin, this.limit * factor);

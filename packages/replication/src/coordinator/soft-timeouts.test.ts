@@ -3,10 +3,10 @@ import { createManualClock, createManualTimers } from '@kv/testing';
 
 import { SoftTimeouts, type Waiting } from './soft-timeouts.js';
 
-function setUp(delayMs = 0) {
+function setUp(delayMs = 0, isSlow = false) {
   const clock = createManualClock();
   const timers = createManualTimers(clock);
-  const softTimeouts = new SoftTimeouts(50, { clock, timers, load: { delayMs } });
+  const softTimeouts = new SoftTimeouts(50, { clock, timers, load: { delayMs, isSlow } });
   const over: number[] = [];
   const watch = (number: number): { isOver: boolean } & Waiting => {
     const waiting = { isOver: false, onSoftTimeout: () => void over.push(number) };
@@ -34,10 +34,11 @@ describe('softTimeouts', () => {
   });
 
   it.each([
-    [10, 110],
-    [1_000, 300],
-  ])('waits longer while the event loop is delayed by %d ms', (delayMs, afterMs) => {
-    const { timers, over, watch } = setUp(delayMs);
+    [10, 'fast', 110],
+    [1_000, 'fast', 300],
+    [1, 'slow', 300],
+  ])('waits longer while the event loop is delayed by %d ms on a %s node', (delayMs, speed, afterMs) => {
+    const { timers, over, watch } = setUp(delayMs, speed === 'slow');
     watch(1);
     timers.advance(afterMs - 1);
     expect(over).toEqual([]);

@@ -6,7 +6,7 @@ import type { Clock } from '../ports.js';
 interface SoftTimeoutsPorts {
   readonly clock: Clock;
   readonly timers: DelayTimers;
-  readonly load?: { readonly delayMs: number } | undefined;
+  readonly load?: { readonly delayMs: number; readonly isSlow?: boolean } | undefined;
 }
 
 /** Something that waits for answers. `onSoftTimeout` is called only if it is not over by then. */
@@ -73,7 +73,9 @@ export class SoftTimeouts {
   }
 
   #onTime(): void {
-    const graceMs = Math.min(loadGraceMsMax, loadGraceFactor * (this.#load?.delayMs ?? 0));
+    // The loop of a slow node idles between long turns, so its mean delay understates how late answers are (rule *Slow nodes*).
+    const delayMs = this.#load?.isSlow === true ? Infinity : (this.#load?.delayMs ?? 0);
+    const graceMs = Math.min(loadGraceMsMax, loadGraceFactor * delayMs);
     const nowMs = this.#clock.monotonicMs() - graceMs;
     while (this.#first < this.#waiting.length && this.#dueAtMs[this.#first]! <= nowMs) {
       const waiting = this.#waiting[this.#first]!;

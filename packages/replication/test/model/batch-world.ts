@@ -76,6 +76,7 @@ export function setUp(held?: ReadonlyMap<string, RecordView>, placement: Partial
     };
   };
   const channels = new Map([1, 2, 3, 4, 5].map((to) => [to, channel(to)]));
+  const load = { delayMs: 0, isSlow: false };
   const coordinator = createCoordinator(
     { node: versionNode({ member: 1, incarnation: 1 }), replicationFactor: 3, partitions: 4 },
     {
@@ -91,10 +92,10 @@ export function setUp(held?: ReadonlyMap<string, RecordView>, placement: Partial
         fence: { verdict: () => 'ok' },
         ceilings: { persistCeiling: () => Promise.resolve() },
       }),
-      ...{ hlc, clock, timers },
+      ...{ hlc, clock, timers, load },
     },
   );
-  return { coordinator, clock, timers, writes, reads, repairs, channels };
+  return { coordinator, clock, timers, writes, reads, repairs, channels, load };
 }
 
 export type World = ReturnType<typeof setUp>;
