@@ -12,6 +12,7 @@ import {
   congestedMs,
   lateAnswerMs,
   overloadedRetryMs,
+  refusalCut,
   refusedBytesPerMs,
   refusedPauseMsMax,
   requestBytesWeight,
@@ -197,7 +198,7 @@ export class Window {
     const { cost, growth } = overtaken ?? { cost: operation.countedCost, growth: 0 };
     // A window whose operations are mostly answered is only a little too large, and the usual cut is enough.
     this.#answeredCost = Math.max(0, this.#answeredCost - cost);
-    if (this.#answeredCost === 0) this.#size = Math.max(1, this.#size - cost / 2 - growth);
+    if (this.#answeredCost === 0) this.#size = Math.max(1, this.#size - refusalCut * cost - growth);
     this.#shrink(operation, 1, nowMs);
   }
 
