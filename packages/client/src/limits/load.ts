@@ -51,11 +51,14 @@ export const windowBytesMax = 4 * 1024 * 1024;
 export const windowCut = 3 / 4;
 export const congestedMs = 2_000;
 
+/** While refusals outweigh answers, each takes this share of its cost from the window. */
+export const refusalCut = 1 / 2;
+
 /**
- * While refusals outweigh answers, each takes this share of its cost from the window. The rest is sent anew, and a node that a crowd
- * floods has to read all of that before it reaches the writes that it could finish.
+ * Replaces `refusalCut` up to a window's first size. A node refuses so little only beside a crowd, and has to read all that the crowd
+ * sends anew before it reaches the writes that it could finish.
  */
-export const refusalCut = 3 / 4;
+export const crowdedRefusalCut = 3 / 4;
 
 /**
  * A node answers the first reads of transactions long after it has no room for their commits, so they widen a

@@ -37,7 +37,7 @@ it('a refusal takes back the growth that an overtaken read has caused', () => {
     for (const attempt of offered) window.leave(attempt);
     return send(window, 200).length;
   };
-  expect([roomAfterRefusals(false), roomAfterRefusals(true)]).toEqual([33, 78]);
+  expect([roomAfterRefusals(false), roomAfterRefusals(true)]).toEqual([37, 78]);
 });
 
 it('a write that has travelled for 800 ms narrows the window to what the line carries in 200 ms', () => {

@@ -10,6 +10,7 @@ import { timestampWindowMs } from '../../limits.js';
 import { slowBytesPerMs, slowCostPerMs } from '../../limits/health.js';
 import {
   congestedMs,
+  crowdedRefusalCut,
   lateAnswerMs,
   overloadedRetryMs,
   refusalCut,
@@ -198,7 +199,8 @@ export class Window {
     const { cost, growth } = overtaken ?? { cost: operation.countedCost, growth: 0 };
     // A window whose operations are mostly answered is only a little too large, and the usual cut is enough.
     this.#answeredCost = Math.max(0, this.#answeredCost - cost);
-    if (this.#answeredCost === 0) this.#size = Math.max(1, this.#size - refusalCut * cost - growth);
+    const cut = this.#size <= windowFirst ? crowdedRefusalCut : refusalCut;
+    if (this.#answeredCost === 0) this.#size = Math.max(1, this.#size - cut * cost - growth);
     this.#shrink(operation, 1, nowMs);
   }
 
