@@ -137,6 +137,19 @@ describe('a held write', () => {
       expect(world.nowMs() - heldAtMs).toBeGreaterThan(190);
     }));
 
+  it("goes ahead with its whole wave by one request, which leaves room for the client's other calls", () =>
+    run('local', async (world) => {
+      const kv = await warmedUp(world.client({ operationsMax: 100 }), world);
+      const claims = Array.from({ length: 51 }, () => kv.put('key', '1', { ifAbsent: true }));
+      await claims[0];
+      for (const node of world.nodes) node.pause(200);
+      const overdue = Promise.allSettled([kv.increment('key', 1, { timeoutMs: 400 })]);
+      await world.sleep(120);
+      const gets = await Promise.allSettled(Array.from({ length: 30 }, (_, index) => kv.get(`${index}`)));
+      await Promise.all([...claims, overdue]);
+      expect(gets.filter(({ status }) => status === 'rejected')).toEqual([]);
+    }));
+
   it("succeeds with a short timeout while its own client's transaction holds the key", () =>
     run('local', async (world) => {
       const kv = await warmedUp(world.client(), world);
