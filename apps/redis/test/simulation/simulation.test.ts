@@ -72,30 +72,27 @@ const bugs: [string, RegExp, (client: Client) => void][] = [
       });
     },
   ],
+  [
+    'a kept collection counts as current without a new read of its version',
+    /LRANGE x/,
+    (client) => {
+      const getEntry = client.getEntry.bind(client);
+      const getMetadata = client.getMetadata.bind(client);
+      const fetched = new Map<string, EntryMetadata | undefined>();
+      client.getEntry = async (key, options) => {
+        const entry = await getEntry(key, options);
+        fetched.set(String(key), entry);
+        return entry;
+      };
+      client.getMetadata = async (key, options) => fetched.get(String(key)) ?? getMetadata(key, options);
+    },
+  ],
 ];
 
 test.each(bugs)('the checks catch a planted bug: %s', async (_, violation, plant) => {
   // Any change of timing decides anew which seeds have the race that a bug needs.
   const violations: string[] = [];
-  for (const seed of [3, 4, 5, 1, 2]) {
+  for (let seed = 3; seed < 20 && !violations.some((each) => violation.test(each)); seed += 1)
     violations.push(...(await runGateways(seed, plant)).violations);
-    if (violations.length > 0) break;
-  }
   expect(violations).toContainEqual(expect.stringMatching(violation));
-});
-
-test('the checks catch a planted bug: a kept collection counts as current without a new read of its version', async () => {
-  const { violations } = await runGateways(5, (client) => {
-    const getEntry = client.getEntry.bind(client);
-    const getMetadata = client.getMetadata.bind(client);
-    const fetched = new Map<string, EntryMetadata | undefined>();
-    client.getEntry = async (key, options) => {
-      const entry = await getEntry(key, options);
-      fetched.set(String(key), entry);
-      return entry;
-    };
-    client.getMetadata = async (key, options) => fetched.get(String(key)) ?? getMetadata(key, options);
-  });
-
-  expect(violations).toContainEqual(expect.stringMatching(/LRANGE x/));
 });
