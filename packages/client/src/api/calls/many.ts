@@ -117,7 +117,8 @@ class ManyOperations<Item, T> implements Waiter<T> {
     if (this.#underWay < manyUnderWayMin || !backPressure.needsDrain) return true;
     this.#draining ??= backPressure.drained().then(() => {
       this.#draining = undefined;
-      this.proceed();
+      // The call may have ended meanwhile. Ending it again would make a rejection that nobody handles.
+      if (!this.#isDrawn) this.proceed();
     });
     return false;
   }
