@@ -1,0 +1,115 @@
+/** Finds the stored parts that the result of an update's function carries, and the objects with unknown fields that it has replaced. */
+import {
+  type Field,
+  fieldOf,
+  type Fields,
+  hasFields,
+  hasToJson,
+  type Path,
+  placeOf,
+  setField,
+} from '../encoding/value-parts.js';
+import { type Origin, originsOf, type ReadValue } from './read-value.js';
+import { refuseUpdate } from './update-refusals.js';
+
+const unknownIndex = -1;
+
+export class ReturnedValue {
+  /** The result as an input of the schema, in which each converted part that is still equal has its stored JSON. */
+  readonly input: unknown;
+  readonly spelled: (Field & { readonly part: unknown })[] = [];
+  readonly unknown: Field[] = [];
+  readonly #before: ReadValue;
+  readonly #isTraced: boolean;
+  readonly #ownTexts: ReadonlySet<string | undefined>;
+  /** The stored objects that were not met yet. They are counted by place and fields, because a transaction may read a key several times. */
+  readonly #missing: Map<string, Origin[]>;
+  /** The places and shapes of the objects that do not come from where they are now. */
+  readonly #newcomers = new Set<string>();
+  readonly #ancestors = new Set<unknown>();
+
+  /** `earlier` are the objects that a transaction has read from this key before it wrote it. */
+  constructor(value: unknown, before: ReadValue, earlier: readonly Origin[]) {
+    this.#before = before;
+    this.#ownTexts = new Set([undefined, ...[...before.origins, ...earlier].map(({ unknown }) => unknown)]);
+    this.#isTraced = this.#ownTexts.size > 1 || before.spellings.areAmbiguous;
+    this.#missing = Map.groupBy(before.origins, ({ path, unknown }) => `${placeOf(path)}${unknown}`);
+    this.input = this.#visit(value, [], []);
+    for (const { path } of [...this.#missing.values()].flat()) {
+      const gone = path.slice(0, path.findIndex((_, at) => isAbsent(value, path.slice(0, at + 1))) + 1);
+      const shape = shapeOf(gone.reduce(fieldOf, before.known), gone);
+      if (this.#newcomers.has(placeOf(path)) || this.#newcomers.has(shape)) refuseUpdate(path, 'replaced');
+    }
+  }
+
+  /** `storedPath` is where the part was stored, going by the objects around it. */
+  #visit(part: unknown, path: Path, storedPath: Path): unknown {
+    if (!this.#isTraced && this.#before.spellings.skips(path)) return part;
+    const spelling = this.#before.spellings.find(part, path, storedPath);
+    if (spelling !== undefined) {
+      const { json } = spelling;
+      const isAsPut = json === undefined || (hasToJson(part) && part.toJSON() === json);
+      if (!isAsPut) this.spelled.push({ path, value: json, part });
+      return json;
+    }
+    if (this.#ancestors.has(part) || !(Array.isArray(part) || hasFields(part))) return part;
+    this.#ancestors.add(part);
+    const input = Array.isArray(part)
+      ? this.#visitList(part, path, storedPath)
+      : this.#visitObject(part, path, storedPath);
+    this.#ancestors.delete(part);
+    return input;
+  }
+
+  #visitList(list: unknown[], path: Path, storedPath: Path): unknown[] {
+    const { known, spellings } = this.#before;
+    // An element such as a date carries no symbol, so its index is certain only while the list begins as the stored one does.
+    const stored = spellings.areAmbiguous ? storedPath.reduce(fieldOf, known) : undefined;
+    const isInOrder =
+      Array.isArray(stored) &&
+      stored.every((_, at) => spellings.at(list[at], [...storedPath, at]) !== undefined);
+    return Array.from(list, (part, at) =>
+      this.#visit(part, [...path, at], [...storedPath, isInOrder ? at : unknownIndex]),
+    );
+  }
+
+  #visitObject(object: Fields, path: Path, storedPath: Path): Fields {
+    const from = this.#isTraced ? this.#trace(object, path, storedPath) : storedPath;
+    const names = Object.keys(object);
+    const input: Fields = {};
+    for (const name of names)
+      setField(input, name, this.#visit(object[name], [...path, name], [...from, name]));
+    // A put must see an instance without fields, which it refuses.
+    return names.length === 0 ? object : input;
+  }
+
+  /** Collects an object's unknown fields, notes whether it is new at its place, and returns its stored path. */
+  #trace(object: Fields, path: Path, storedPath: Path): Path {
+    const place = placeOf(path);
+    // The unknown fields of an object from another key stay behind, as in a put.
+    const origins = originsOf(object).filter(({ unknown }) => this.#ownTexts.has(unknown));
+    for (const { path: from, unknown } of origins) {
+      if (unknown === undefined) continue;
+      // An earlier put of the transaction may have moved the object to its present place.
+      if (!this.#missing.get(placeOf(from) + unknown)?.pop()) this.#missing.get(place + unknown)?.pop();
+      for (const [name, value] of Object.entries(JSON.parse(unknown) as Fields))
+        this.unknown.push({ path: [...path, name], value });
+    }
+    // The two places differ if an object around this one has moved.
+    for (const each of [place, placeOf(storedPath)])
+      if (!origins.some((origin) => placeOf(origin.path) === each)) this.#newcomers.add(each);
+    const hasNewName = typeof path.at(-1) === 'string' && isAbsent(this.#before.known, path);
+    if (origins.length === 0 && hasNewName) this.#newcomers.add(shapeOf(object, path));
+    return origins.at(-1)?.path ?? storedPath;
+  }
+}
+
+function isAbsent(value: unknown, path: Path): boolean {
+  return path.reduce(fieldOf, value) === undefined;
+}
+
+/** An object and its clone under another name of the same record have one shape. */
+function shapeOf(object: unknown, path: Path): string {
+  const names = Object.keys(object ?? {}).filter((name) => fieldOf(object, name) !== undefined);
+  return JSON.stringify([path.length, placeOf(path.slice(0, -1)), names.sort()]);
+}
