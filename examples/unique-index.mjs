@@ -11,14 +11,14 @@ const indexKey = (email) => `user-by-email:${email.toLowerCase()}`;
  */
 export function createUserDirectory(store) {
   return {
-    /** Creates or changes a user. Returns false, and changes nothing, if another user has the address. */
+    /** Creates a user, or changes the given fields. Returns false, and changes nothing, if another user has the address. */
     save: (user) =>
       store.transaction(async (tx) => {
         const [old, ownerId] = await Promise.all([tx.get(userKey(user.id)), tx.get(indexKey(user.email))]);
         if (ownerId !== undefined && ownerId !== user.id) return false;
         if (old !== undefined) tx.delete(indexKey(old.email));
         tx.put(indexKey(user.email), user.id);
-        tx.put(userKey(user.id), user);
+        tx.put(userKey(user.id), { ...old, ...user });
         return true;
       }),
 
