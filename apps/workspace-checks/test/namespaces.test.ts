@@ -173,7 +173,7 @@ describe('adapters', () => {
     },
   );
 
-  it('warn at once of a typed client, still store through it, and say why they cannot clear', () => {
+  it('warn at once of a typed client, and still store and clear through it', () => {
     // A warning goes to the real process, which jest hides from a test.
     const program = `
       import { KvSessionStore } from '@kv/session';
@@ -184,11 +184,12 @@ describe('adapters', () => {
       const call = (method, ...given) => new Promise((resolve) => sessions[method](...given, (error, result) => resolve(error ?? result)));
       await call('set', 'id', { cookie: {}, user: 'ada' });
       console.log((await call('get', 'id')).user);
-      console.log((await call('clear')).message);
+      await call('clear');
+      console.log(await call('length'));
       await cluster.stop();`;
     const output = execFileSync(process.execPath, ['--no-warnings', '--input-type=module', '-e', program], {
       cwd: import.meta.dirname,
     });
-    expect(String(output)).toMatch(/KV_TYPED_STORE\nada\nstore: a typed client .* without typed\(\)/);
+    expect(String(output)).toMatch(/KV_TYPED_STORE\nada\n0\n/);
   });
 });

@@ -56,8 +56,25 @@ export async function readsAndWritesOfClient(client: KvClient): Promise<void> {
   await carts.put('a', { items: [] });
   // @ts-expect-error The value has another type.
   await carts.putMany([['a', 'text']]);
-  // @ts-expect-error A typed client may share its prefix, so `clear` could delete the keys of other types too.
-  await Promise.resolve(carts.clear);
+  is<number>()(await carts.clear({ prefix: 'cart:' }));
+}
+
+export async function atomicReads(client: KvClient, store: KvStore, omitValues: boolean): Promise<void> {
+  const keys = new Set(['a']);
+  is<string>()((await client.getAtomic(keys))[0]!.value);
+  is<Cart>()((await client.typed<Cart>().getAtomic(keys, { timeoutMs: 1 }))[0]!.value);
+  is<string | undefined>()((await client.namespace('tenant').getAtomic(keys, { omitValues }))[0]!.value);
+  is<string>()(store.getAtomic(keys, { omitValues: false })[0]!.value);
+  is<Cart>()(store.typed<Cart>().getAtomic(keys)[0]!.value);
+  is<Cart | undefined>()(store.typed<Cart>().getAtomic(keys, { omitValues: [true] })[0]!.value);
+}
+
+export async function callsWithoutOptions(client: KvClient, store: KvStore): Promise<void> {
+  process.once('SIGTERM', client.unref.bind(client));
+  // @ts-expect-error Each put has its own expiry.
+  await store.typed<Cart>().batch([], { ttlMs: 1 });
+  // @ts-expect-error Closing does not wait.
+  await client.close({ timeoutMs: 1 });
 }
 
 export async function updatesOfClient(client: KvClient): Promise<void> {
@@ -138,6 +155,7 @@ export async function clientOrStore(either: KvClient | KvStore): Promise<void> {
     await keys.put('a', 'b');
     is<string | undefined>()(await keys.get('a'));
     is<Cart | undefined>()(await keys.typed<Cart>().get('a'));
+    is<string>()((await keys.getAtomic(['a']))[0]!.value);
     is<string | undefined>()(await keys.transaction((tx) => keys.in(tx).get('a')));
   }
 }

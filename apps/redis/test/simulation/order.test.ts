@@ -32,7 +32,8 @@ function readOneByOne(client: Client): void {
   const getAtomic = client.getAtomic.bind(client);
   client.getAtomic = async (keys, options) => {
     const entries = [];
-    for (const key of keys) entries.push(...(await getAtomic([key], { timeoutMs: options?.timeoutMs })));
+    for (const key of keys as Iterable<string | Uint8Array>)
+      entries.push(...(await getAtomic([key], { timeoutMs: options?.timeoutMs })));
     return entries;
   };
 }

@@ -86,7 +86,7 @@ export class PrefixedStore {
       throw new TypeError(`prefix: a string is needed, not ${nameOfType(prefix)}`);
     // A prefix that UTF-8 cannot carry would fail every later call.
     bytesOf(prefix, 'prefix');
-    // Programs that never clear have always run on a typed client, so they are warned and not refused.
+    // A typed client works, but wastes space, so it is warned of and not refused.
     if (isTyped(store)) emitWarning(typedStoreMessage, { code: 'KV_TYPED_STORE' });
     this.#store = store;
     this.#prefix = prefix;
@@ -186,7 +186,6 @@ export class PrefixedStore {
   }
 
   async clear(base = ''): Promise<void> {
-    if (isTyped(this.#store)) throw new TypeError(typedStoreMessage);
     await this.#store.clear(this.#rangeOf(base));
   }
 
@@ -282,10 +281,10 @@ function textEntryOf(stored: string, entry: unknown): TextEntry | undefined {
   };
 }
 
-function isTyped(store: Partial<AnyStore>): boolean {
-  return 'in' in store && store.clear === undefined;
+function isTyped(store: object): boolean {
+  return 'in' in store && !('namespace' in store);
 }
 
 const typedStoreMessage =
-  'store: a typed client or typed store cannot clear, and encodes each value twice; ' +
+  'store: a typed client or typed store encodes each value twice; ' +
   'pass the client, namespace or store without typed(), and a new prefix if entries are stored already';

@@ -21,6 +21,8 @@ export function checkNames<Options extends object>(options: Options, names: Read
 }
 
 function refuseName(name: string, names: ReadonlySet<string>): never {
+  if (names.size === 0)
+    throw new KvError('invalid-argument', `${name}: there is no such option; this call takes none`);
   const known = [...names];
   const meant = nearest(name, known);
   throw new KvError(

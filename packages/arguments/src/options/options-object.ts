@@ -16,6 +16,10 @@ export function checkOptionsObject(options: unknown, names: ReadonlySet<string>)
   throw new TypeError(`options: an object is needed, not ${kind}; it may have ${example}`);
 }
 
+export function isOrdinaryObject(value: unknown): value is object {
+  return typeof value === 'object' && otherKindOf(value) === undefined;
+}
+
 /** Describes the value for an error message, or returns undefined if it is an ordinary object. */
 function otherKindOf(value: unknown): string | undefined {
   if (typeof value !== 'object' || value === null) return nameOfType(value);

@@ -1,13 +1,16 @@
 import {
+  type AtomicValue,
   type ClaimResult,
   type CustomEncoding,
   namespacePrefix,
   namingCall,
+  type OmitValues,
   refuseConditions,
 } from '@kv/arguments';
 import type { Watch, WatchOptions } from '@kv/watch';
 
 import type { AnyEncoding, Decoded, Encodable } from '../arguments/encoding.js';
+import { deleteOptionNames, putOptionNames, readOptionNames } from '../arguments/option-names.js';
 import {
   type ConditionalResult,
   type EntryMetadata,
@@ -19,6 +22,7 @@ import {
 } from '../operations/kinds/entry.js';
 import type { Operation } from '../operations/lifecycle/base-operation.js';
 import type {
+  ClearOptions,
   DeleteIfOptions,
   PutIfAbsentOptions,
   PutIfOptions,
@@ -31,9 +35,11 @@ import type {
   WriteOptions,
 } from '../options.js';
 import type { ClientParts } from './assemble.js';
+import { type AtomicEntry, type AtomicReadOptions, getAtomic } from './atomic-reads/atomic-reads.js';
 import { named, runOne } from './calls/caller.js';
 import { type Many, runMany } from './calls/many.js';
 import { defaultOptions, type OperationFactory } from './calls/operation-factory.js';
+import { clear } from './clear.js';
 
 /** The methods that the client, namespaces and typed clients share. Reads return `Output`, and writes take `Input`. */
 export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
@@ -161,7 +167,31 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   getMany(keys: Many<Encodable<K>>, options: ReadOptions = defaultOptions): Promise<(Output | undefined)[]> {
     const { attempts, prefix } = this.#parts;
     const operationOf = (key: Encodable<K>) => this.#operations.get(key, options);
-    return runMany(keys, { operation: 'getMany', isWrite: false, prefix, options, attempts, operationOf });
+    return runMany(keys, {
+      operation: 'getMany',
+      isWrite: false,
+      prefix,
+      options,
+      optionNames: readOptionNames,
+      attempts,
+      operationOf,
+    });
+  }
+
+  /**
+   * Returns the entries of the keys as they all were at one instant, in the order of the keys, with `undefined` for an absent key. Up to
+   * 1,024 keys and 9,000,000 bytes of values are read beside any writers. A larger read goes in parts, each with `timeoutMs`, and may time out
+   * if many of its keys keep changing.
+   *
+   * @example
+   * const [from, to] = await client.getAtomic(['account:a', 'account:b']);
+   */
+  getAtomic<Omitted extends OmitValues = false>(
+    keys: Many<Encodable<K>>,
+    options: AtomicReadOptions<Omitted> = {},
+  ): Promise<(AtomicEntry<AtomicValue<Output, Omitted>> | undefined)[]> {
+    const { prefix } = this.#parts;
+    return named(getAtomic(this.#parts, keys, options), { operation: 'getAtomic', prefix, options });
   }
 
   /**
@@ -186,6 +216,7 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
       isWrite: true,
       prefix,
       options,
+      optionNames: putOptionNames,
       attempts,
       operationOf: (entry) => this.#operations.putEntry(entry as never, options) as PlainWrite<Output>,
       keyOf: keyOfEntry,
@@ -200,7 +231,15 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
     const { attempts, prefix } = this.#parts;
     this.#naming('deleteMany', () => refuseConditions(options, 'deleteMany'));
     const operationOf = (key: Encodable<K>) => this.#operations.delete(key, options) as PlainWrite<Output>;
-    return runMany(keys, { operation: 'deleteMany', isWrite: true, prefix, options, attempts, operationOf });
+    return runMany(keys, {
+      operation: 'deleteMany',
+      isWrite: true,
+      prefix,
+      options,
+      optionNames: deleteOptionNames,
+      attempts,
+      operationOf,
+    });
   }
 
   /**
@@ -234,6 +273,21 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
   /** Iterates over the values of a range, in the order of their keys. */
   values(options: RangeOptions<K> = {}): AsyncIterable<Output> {
     return this.#naming('values', () => this.#parts.ranges.values(options));
+  }
+
+  /**
+   * Deletes the keys of a range, and returns their number. Without a range it deletes all keys of the client or namespace. It is not
+   * atomic, and may also delete keys that are put while it runs. A bound that is `undefined` is refused.
+   *
+   * A typed client deletes the keys of other types in its range too.
+   *
+   * If a delete fails after others have succeeded, the outcome is `unknown`, and the message counts the deleted keys.
+   *
+   * @example
+   * const deleted = await client.clear({ prefix: 'session:' });
+   */
+  clear(options: ClearOptions<K> = {}): Promise<number> {
+    return named(clear(options, this.#parts), { operation: 'clear', prefix: this.#parts.prefix, options });
   }
 
   /**

@@ -1,3 +1,5 @@
+import { checkNoOptions, checkReadOptions, type NoOptions, rejectOptions } from '@kv/arguments';
+
 import type { EngineStats } from '../engine/engine.js';
 import { EmbeddedNamespace } from './embedded-namespace.js';
 import type { AnyEncoding } from './encodings.js';
@@ -16,25 +18,30 @@ export class EmbeddedStore<KeyEncoding extends AnyEncoding, ValueEncoding extend
     this.#parts = parts;
   }
 
-  async snapshot(): Promise<void> {
+  async snapshot(...rest: NoOptions): Promise<void> {
+    checkNoOptions(rest);
     this.#parts.appender.throwIfReadOnly();
     await this.#parts.engine.snapshot();
   }
 
-  backup(directory: string): Promise<void> {
-    return this.#parts.engine.backup(directory);
+  backup(directory: string, ...rest: NoOptions): Promise<void> {
+    return rejectOptions(rest) ?? this.#parts.engine.backup(directory);
   }
 
-  stats(): EngineStats {
+  stats(...rest: NoOptions): EngineStats {
+    checkReadOptions(rest);
     return this.#parts.engine.stats();
   }
 
-  unref(): this {
+  unref(...rest: NoOptions): this {
+    checkNoOptions(rest);
     this.#parts.watches.unref();
     return this;
   }
 
-  close(): Promise<void> {
+  close(...rest: NoOptions): Promise<void> {
+    const refusal = rejectOptions(rest);
+    if (refusal !== undefined) return refusal;
     this.#parts.watches.close();
     this.#parts.transactions.close();
     // The engine's promise counts as handled, which would hide a failure that the caller ignores.

@@ -78,7 +78,7 @@ export class EmbeddedUpdates {
   /** Whether the key has this version; `undefined` stands for an absent key. */
   has(key: Uint8Array, version: VersionFields | undefined): boolean {
     const location = this.#keys.find(key);
-    return isSame(location === 0 ? undefined : versionAt(this.#engine.memory, location), version);
+    return isSameVersion(location === 0 ? undefined : versionAt(this.#engine.memory, location), version);
   }
 
   /** Applies the write at once, and resolves when it is durable. */
@@ -113,7 +113,7 @@ export class EmbeddedUpdates {
     version: Version | undefined,
     { ifVersion, presence }: Pick<Condition, 'ifVersion' | 'presence'>,
   ): boolean {
-    if (presence === undefined) return isSame(version, ifVersion);
+    if (presence === undefined) return isSameVersion(version, ifVersion);
     const location = this.#keys.find(key);
     return location !== 0 && isPresent(presence, valueBytesAt(this.#engine.memory, location));
   }
@@ -150,6 +150,6 @@ export class EmbeddedUpdates {
   }
 }
 
-function isSame(a: VersionFields | undefined, b: VersionFields | undefined): boolean {
+export function isSameVersion(a: VersionFields | undefined, b: VersionFields | undefined): boolean {
   return a?.timestamp === b?.timestamp && a?.node === b?.node;
 }

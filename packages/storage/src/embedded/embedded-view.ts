@@ -1,3 +1,4 @@
+import { checkNoOptions, checkReadOptions, type NoOptions } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import type { LocalEngine } from '../engine/local-engine.js';
@@ -40,22 +41,29 @@ export class EmbeddedView<
     this.#state.retain();
   }
 
-  get(key: EncodableBy<KeyEncoding>): DecodedBy<ValueEncoding> | undefined {
-    return this.#read('get', key, valueAt<ValueEncoding>);
+  get(key: EncodableBy<KeyEncoding>, ...rest: NoOptions): DecodedBy<ValueEncoding> | undefined {
+    return this.#read('get', key, valueAt<ValueEncoding>, rest);
   }
 
-  getEntry(key: EncodableBy<KeyEncoding>): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
-    return this.#read('getEntry', key, entryAt<ValueEncoding>);
+  getEntry(
+    key: EncodableBy<KeyEncoding>,
+    ...rest: NoOptions
+  ): ValueEntry<DecodedBy<ValueEncoding>> | undefined {
+    return this.#read('getEntry', key, entryAt<ValueEncoding>, rest);
   }
 
-  getMany(keys: Iterable<EncodableBy<KeyEncoding>>): (DecodedBy<ValueEncoding> | undefined)[] {
+  getMany(
+    keys: Iterable<EncodableBy<KeyEncoding>>,
+    ...rest: NoOptions
+  ): (DecodedBy<ValueEncoding> | undefined)[] {
+    this.#codecs.naming('getMany', () => checkReadOptions(rest));
     return this.#codecs.readEach(listOf(keys, 'keys'), (key) =>
       this.#read('getMany', key, valueAt<ValueEncoding>),
     );
   }
 
-  has(key: EncodableBy<KeyEncoding>): boolean {
-    return this.#read('has', key, () => true) ?? false;
+  has(key: EncodableBy<KeyEncoding>, ...rest: NoOptions): boolean {
+    return this.#read('has', key, () => true, rest) ?? false;
   }
 
   entries(
@@ -72,7 +80,8 @@ export class EmbeddedView<
     return this.#ranges.values(range);
   }
 
-  close(): void {
+  close(...rest: NoOptions): void {
+    this.#codecs.naming('close', () => checkNoOptions(rest));
     this.#state?.release();
     this.#state = undefined;
   }
@@ -86,8 +95,10 @@ export class EmbeddedView<
     operation: string,
     key: EncodableBy<KeyEncoding>,
     resultAt: (memory: ReadableMemory, location: number, codecs: ValueDecoder<ValueEncoding>) => Result,
+    rest: NoOptions = [],
   ): Result | undefined {
     try {
+      checkReadOptions(rest);
       const found = this.#find(key);
       return found === undefined ? undefined : resultAt(found.memory, found.location, this.#codecs);
     } catch (error) {

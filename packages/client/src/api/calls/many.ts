@@ -1,4 +1,14 @@
-import { type FailedCall, manyError, nameCall, nameOfType, traceToCaller, withCall } from '@kv/arguments';
+import {
+  beforeWrite,
+  checkNames,
+  type FailedCall,
+  manyError,
+  nameCall,
+  nameOfType,
+  namingCall,
+  traceToCaller,
+  withCall,
+} from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
 import { callContext } from '../../diagnostics.js';
@@ -14,6 +24,8 @@ export type Many<Item> = Iterable<Item> | AsyncIterable<Item>;
 
 export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key'> {
   readonly isWrite: boolean;
+  /** Each operation checks the options too, but a call without items has none. */
+  readonly optionNames?: ReadonlySet<string>;
   readonly attempts: Attempts;
   readonly operationOf: (item: Item) => Operation<T>;
   /** Returns the key that an item's error names. By default that is the item itself. */
@@ -26,20 +38,33 @@ export interface ManyPorts<Item, T> extends Omit<FailedCall, 'key'> {
  */
 export function runMany<Item, T>(items: Many<Item>, ports: ManyPorts<Item, T>): Promise<T[]> {
   return new Promise((resolve, reject) => {
+    namingCall(ports, () => checkOptions(ports));
     new ManyOperations(iteratorOf(items), ports, { resolve, reject }).proceed();
   });
 }
 
+function checkOptions({
+  options,
+  optionNames,
+  isWrite,
+}: Omit<ManyPorts<never, unknown>, 'operationOf'>): void {
+  if (optionNames === undefined) return;
+  if (isWrite) beforeWrite(() => checkNames(options!, optionNames));
+  else checkNames(options!, optionNames);
+}
+
 /** A generator is read only as there is room. A collection is copied, because the caller may change it meanwhile. */
 function iteratorOf<Item>(items: Many<Item>): Iterator<Item> | AsyncIterator<Item> {
-  // Strings and byte arrays are iterable too, but the caller means them as one key.
-  if (typeof items === 'object' && (items as object | null) !== null && !ArrayBuffer.isView(items)) {
-    if (Symbol.asyncIterator in items) return items[Symbol.asyncIterator]();
-    if (Symbol.iterator in items) {
-      const iterator = items[Symbol.iterator]();
-      return (iterator as unknown) === items ? iterator : [...items].values();
-    }
-  }
+  checkMany(items);
+  if (Symbol.asyncIterator in items) return items[Symbol.asyncIterator]();
+  const iterator = items[Symbol.iterator]();
+  return (iterator as unknown) === items ? iterator : [...items].values();
+}
+
+/** @throws TypeError unless the items are iterable. Strings and byte arrays are refused, because the caller means them as one key. */
+export function checkMany(items: unknown): void {
+  const isObject = typeof items === 'object' && items !== null && !ArrayBuffer.isView(items);
+  if (isObject && (Symbol.asyncIterator in items || Symbol.iterator in items)) return;
   const hint = typeof items === 'object' ? ' (Object.entries and Object.keys make one of an object)' : '';
   throw new TypeError(`an array or another iterable is needed, not ${nameOfType(items)}${hint}`);
 }

@@ -1,4 +1,13 @@
-import { type FailedCall, nameCall, type Transaction, typedTransaction, withCall } from '@kv/arguments';
+import {
+  checkNoOptions,
+  type FailedCall,
+  nameCall,
+  namingCall,
+  type NoOptions,
+  type Transaction,
+  typedTransaction,
+  withCall,
+} from '@kv/arguments';
 import { isKvError, KvError, toKvError } from '@kv/errors';
 import type { Version } from '@kv/hlc';
 
@@ -99,16 +108,17 @@ export class HeldLock implements Lock {
   }
 
   /** This is an arrow function, so that callers can take it from the lock and pass it on. */
-  readonly release = (): Promise<void> => (this.#released ??= this.#release());
+  readonly release = (...rest: NoOptions): Promise<void> => this.#releaseOnce(rest, 'release');
 
-  readonly cancel = (): Promise<void> => {
+  readonly cancel = (...rest: NoOptions): Promise<void> => {
     this.#claim.waiveHold();
     this.#terms.label?.waiveHold();
-    return this.release();
+    return this.#releaseOnce(rest, 'cancel');
   };
 
   /** The read adds a check of the entry's version to the commit, so no clock of this process plays a part. */
-  readonly requireIn = async (tx: AnyTransaction): Promise<void> => {
+  readonly requireIn = async (tx: AnyTransaction, ...rest: NoOptions): Promise<void> => {
+    this.#checkNoOptions(rest, 'requireIn');
     const { key, value } = this.#claim;
     const decodeValue = (stored: Uint8Array): boolean => value.equals(stored);
     const own = typedTransaction(tx, { encodeKey: () => key, encodeValue: () => value, decodeValue });
@@ -215,6 +225,18 @@ export class HeldLock implements Lock {
     this.#ports.onEnd(this);
     nameCall(reason, { ...this.#terms.call, operation: 'lock' });
     this.#controller.abort(reason);
+  }
+
+  /** Options are refused only after the release. Otherwise `work().then(lock.release)` could leave a lock that is extended for ever. */
+  #releaseOnce(rest: readonly unknown[], operation: string): Promise<void> {
+    this.#released ??= this.#release();
+    return rest.length === 0
+      ? this.#released
+      : this.#released.then(() => this.#checkNoOptions(rest, operation));
+  }
+
+  #checkNoOptions(rest: readonly unknown[], operation: string): void {
+    namingCall({ ...this.#terms.call, operation }, () => checkNoOptions(rest));
   }
 
   async #release(): Promise<void> {

@@ -1,4 +1,4 @@
-import { listenToMany, nameCall } from '@kv/arguments';
+import { checkNoOptions, checkReadOptions, listenToMany, nameCall, type NoOptions } from '@kv/arguments';
 import { hasCode, KvError, toKvError } from '@kv/errors';
 import {
   decodedEvent,
@@ -125,16 +125,19 @@ class WatchedMirror<K, V> implements Mirror<V, K> {
     this.#expiry = new MirrorExpiry(clock);
   }
 
-  get(key: LookupKey<K>): V | undefined {
+  get(key: LookupKey<K>, ...rest: NoOptions): V | undefined {
+    this.#check(rest, checkReadOptions);
     return this.#find(key)?.value;
   }
 
-  getEntry(key: LookupKey<K>): ValueEntry<V> | undefined {
+  getEntry(key: LookupKey<K>, ...rest: NoOptions): ValueEntry<V> | undefined {
+    this.#check(rest, checkReadOptions);
     const held = this.#find(key);
     return held && { value: held.value, version: held.version, expiresAtMs: held.expiresAtMs };
   }
 
-  has(key: LookupKey<K>): boolean {
+  has(key: LookupKey<K>, ...rest: NoOptions): boolean {
+    this.#check(rest, checkReadOptions);
     return this.#find(key) !== undefined;
   }
 
@@ -142,16 +145,19 @@ class WatchedMirror<K, V> implements Mirror<V, K> {
     return this.#copy.size - this.#expiry.countExpired();
   }
 
-  *keys(): IterableIterator<K> {
-    for (const { key } of this.#living()) yield key;
+  keys(...rest: NoOptions): IterableIterator<K> {
+    this.#check(rest, checkReadOptions);
+    return this.#living(({ key }) => key);
   }
 
-  *values(): IterableIterator<V> {
-    for (const { value } of this.#living()) yield value;
+  values(...rest: NoOptions): IterableIterator<V> {
+    this.#check(rest, checkReadOptions);
+    return this.#living(({ value }) => value);
   }
 
-  *entries(): IterableIterator<[K, V]> {
-    for (const { key, value } of this.#living()) yield [key, value];
+  entries(...rest: NoOptions): IterableIterator<[K, V]> {
+    this.#check(rest, checkReadOptions);
+    return this.#living(({ key, value }) => [key, value]);
   }
 
   [Symbol.iterator](): IterableIterator<[K, V]> {
@@ -167,14 +173,16 @@ class WatchedMirror<K, V> implements Mirror<V, K> {
     return this.isStale ? this.#syncedAtMs : undefined;
   }
 
-  onChange(listener: (event: WatchEvent<K, V>) => void): () => void {
+  onChange(listener: (event: WatchEvent<K, V>) => void, ...rest: NoOptions): () => void {
+    this.#check(rest, checkNoOptions);
     if (typeof listener !== 'function') throw new TypeError('onChange: a function is needed');
     const registration = { listener };
     this.#listeners.add(registration);
     return () => void this.#listeners.delete(registration);
   }
 
-  close(): void {
+  close(...rest: NoOptions): void {
+    this.#check(rest, checkNoOptions);
     this.end(new KvError('closed', 'the mirror was closed'));
   }
 
@@ -212,13 +220,22 @@ class WatchedMirror<K, V> implements Mirror<V, K> {
     return this.#held;
   }
 
+  #check(rest: readonly unknown[], check: (rest: readonly unknown[]) => void): void {
+    try {
+      check(rest);
+    } catch (error) {
+      nameCall(error, { operation: 'mirror', prefix: this.#options.decoders.prefix, options: undefined });
+      throw error;
+    }
+  }
+
   #find(key: LookupKey<K>): Held<K, V> | undefined {
     const held = this.#copy.get(this.#options.nameOfKey(key));
     return this.#expiry.hasPassed(held?.expiresAtMs) ? undefined : held;
   }
 
-  *#living(): IterableIterator<Held<K, V>> {
-    for (const held of this.#copy.values()) if (!this.#expiry.hasPassed(held.expiresAtMs)) yield held;
+  *#living<Item>(itemOf: (held: Held<K, V>) => Item): IterableIterator<Item> {
+    for (const held of this.#copy.values()) if (!this.#expiry.hasPassed(held.expiresAtMs)) yield itemOf(held);
   }
 
   #apply(stored: StoredEvent): void {
