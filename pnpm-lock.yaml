@@ -300,6 +300,9 @@ importers:
       '@grpc/grpc-js':
         specifier: 'catalog:'
         version: 1.14.7
+      '@kv/arguments':
+        specifier: workspace:*
+        version: link:../../packages/arguments
       '@kv/cli-core':
         specifier: workspace:*
         version: link:../../packages/cli-core
@@ -1097,6 +1100,9 @@ importers:
 
   packages/simulator:
     dependencies:
+      '@kv/arguments':
+        specifier: workspace:*
+        version: link:../arguments
       '@kv/client':
         specifier: workspace:*
         version: link:../client

@@ -1,3 +1,4 @@
+import { checkNoOptions, type NoOptions } from '@kv/arguments';
 import { startGateway } from '@kv/redis';
 
 import { type LocalClusterOptions, resolveOptions } from './options.js';
@@ -29,7 +30,8 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   if (!redis) return cluster;
   try {
     const gateway = await startGateway({ ...redis, endpoints: cluster.endpoints });
-    const stop = async (): Promise<void> => {
+    const stop = async (...rest: NoOptions): Promise<void> => {
+      checkNoOptions(rest);
       await gateway.stop();
       await cluster.stop();
     };

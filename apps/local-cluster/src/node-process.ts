@@ -3,6 +3,7 @@ import { closeSync, fstatSync, openSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
+import { checkNames, checkNoOptions, type NoOptions, rejectOptions } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { stopTimeoutMs } from './limits.js';
@@ -73,6 +74,8 @@ const perNodeVariables = new Set([
   'KV_CONFIG',
 ]);
 
+const waitNames = new Set(['timeoutMs', 'signal']);
+
 interface Running {
   readonly child: ChildProcess;
   readonly exit: Promise<NodeExit>;
@@ -107,17 +110,19 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     get exit() {
       return running?.exit;
     },
-    start() {
+    start(...rest: NoOptions) {
+      checkNoOptions(rest);
       if (running !== undefined) throw new KvError('internal', `${id} is already running`);
       running = spawnNode(options, logPath);
       void running.exit.then(() => (running = undefined));
     },
     async waitUntilServing(wait = {}) {
+      checkNames(wait, waitNames);
       if (running === undefined) throw new KvError('unavailable', `${id} is not running`);
       await waitUntilServing({ id, address, exit: running.exit, ...wait });
     },
-    stop: () => end('SIGTERM', stopTimeoutMs),
-    kill: (signal = 'SIGKILL') => end(signal),
+    stop: (...rest: NoOptions) => rejectOptions(rest) ?? end('SIGTERM', stopTimeoutMs),
+    kill: (signal = 'SIGKILL', ...rest: NoOptions) => rejectOptions(rest) ?? end(signal),
   };
 }
 

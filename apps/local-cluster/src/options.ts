@@ -1,5 +1,6 @@
 import { resolve } from 'node:path';
 
+import { checkNames, namesOf } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import type { GatewayOptions } from '@kv/redis';
 
@@ -49,11 +50,28 @@ export interface ResolvedOptions {
   readonly readyTimeoutMs: number;
 }
 
+const optionNames = namesOf<LocalClusterOptions>({
+  dataDirectory: true,
+  nodes: true,
+  basePort: true,
+  httpPort: true,
+  redis: true,
+  replicationFactor: true,
+  durability: true,
+  evictPrefixes: true,
+  quotas: true,
+  extraArguments: true,
+  execArguments: true,
+  readyTimeoutMs: true,
+  signal: true,
+});
+
 /**
  * Applies the defaults.
- * @throws KvError `invalid-argument` if an option is out of range.
+ * @throws KvError `invalid-argument` if an option is unknown or out of range.
  */
 export function resolveOptions(options: LocalClusterOptions): ResolvedOptions {
+  checkNames(options, optionNames);
   const { nodes = 3, basePort = 50_051, replicationFactor = Math.min(3, nodes), durability } = options;
   checkRange('nodes', nodes, 1, nodesMax);
   if (basePort !== 0) checkRange('base-port', basePort, 1, portMax - nodes + 1);

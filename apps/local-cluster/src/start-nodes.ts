@@ -1,5 +1,7 @@
 import { join } from 'node:path';
 
+import { checkNoOptions, type NoOptions } from '@kv/arguments';
+
 import { prepareDirectory, readShape, requireSameShape } from './data-directory.js';
 import { createLocalNode, type LocalNode } from './node-process.js';
 import { type LocalClusterOptions, resolveOptions } from './options.js';
@@ -55,7 +57,8 @@ export async function startNodes(options: Omit<LocalClusterOptions, 'redis'>): P
     nodes,
     endpoints: nodes.map(({ address }) => address),
     consoleUrls: httpPorts.map((port) => `http://127.0.0.1:${port}/`),
-    async stop() {
+    async stop(...rest: NoOptions) {
+      checkNoOptions(rest);
       await Promise.all(nodes.map((node) => node.stop()));
     },
   };

@@ -1,3 +1,4 @@
+import { checkNames, namesOf, withoutOptions } from '@kv/arguments';
 import type { AnyEncoding, KvClient, KvClientOptions } from '@kv/client';
 import { defaults } from '@kv/node';
 import type { Durability } from '@kv/storage';
@@ -45,6 +46,19 @@ export interface SimulateOptions<Result> {
   /** The application code to run. It runs in virtual time, where real timers, clocks and randomness throw. */
   readonly scenario: (surroundings: Surroundings) => Promise<Result>;
 }
+
+const optionNames = namesOf<SimulateOptions<unknown>>({
+  nodes: true,
+  replicationFactor: true,
+  partitions: true,
+  durability: true,
+  seed: true,
+  faults: true,
+  profile: true,
+  readable: true,
+  eventsMax: true,
+  scenario: true,
+});
 
 type Settings = Pick<SimulateOptions<unknown>, 'replicationFactor' | 'partitions' | 'durability'>;
 
@@ -131,7 +145,7 @@ export interface SimulationResult<Result> {
  * // result is 'hello'
  */
 export async function simulate<Result>(options: SimulateOptions<Result>): Promise<SimulationResult<Result>> {
-  const plan = planOf(options);
+  const plan = planOf(checkNames(options, optionNames));
   return simulatePlan({ ...plan, cluster: withUserSettings(plan.cluster, options) }, options);
 }
 
@@ -176,7 +190,7 @@ export async function simulatePlan<Result>(
     const running = runFaults(plan, { ...cluster, world, faultsByKind, bursts: new Bursts(world) });
     const surroundings = surroundingsOf(plan, { ...cluster, world });
     try {
-      return await scenario({ ...surroundings, endFaults: () => running.stop() });
+      return await scenario({ ...surroundings, endFaults: withoutOptions(() => running.stop()) });
     } finally {
       await running.stop();
       await surroundings.close();
@@ -280,11 +294,11 @@ function surroundingsOf(
       cuts += 1;
       return network.cutOff(zone, cuts);
     },
-    sleep: (ms) => world.sleep(ms),
-    nowMs: () => world.nowMs,
-    dateMs: () => Math.floor(epochMs + world.nowMs),
+    sleep: withoutOptions((ms) => world.sleep(ms)),
+    nowMs: withoutOptions(() => world.nowMs),
+    dateMs: withoutOptions(() => Math.floor(epochMs + world.nowMs)),
     random: createSeededRandom(plan.seed * 1_000 + 999),
-    partition: (first, second) => {
+    partition: withoutOptions((first, second) => {
       cuts += 1;
       const cut = cuts;
       const links = first
@@ -294,7 +308,7 @@ function surroundingsOf(
       return () => {
         for (const link of links) network.mend(link, cut);
       };
-    },
+    }),
     close: async () => {
       for (const client of clients) await client.close();
     },

@@ -1,3 +1,5 @@
+import { withoutOptions } from '@kv/arguments';
+
 import type { Machine } from '../machines/machine.js';
 
 /** Lets a scenario control one simulated machine and the node that runs on it. */
@@ -35,24 +37,24 @@ export function createSimulatedNodes(machines: readonly Machine[]): SimulatedNod
     get isServing() {
       return machine.isServing;
     },
-    start: () => machine.start(),
-    kill: () => {
+    start: withoutOptions(() => machine.start()),
+    kill: withoutOptions(() => {
       machine.holdDown();
       return machine.kill();
-    },
-    powerLoss: () => {
+    }),
+    powerLoss: withoutOptions(() => {
       machine.holdDown();
       return machine.powerLoss({ keptShare: 0 });
-    },
-    stop: () => {
+    }),
+    stop: withoutOptions(() => {
       machine.holdDown();
       return machine.stop();
-    },
-    pause: (ms) => machine.pause(ms),
-    hangDisk: (ms) => machine.disk.hang(ms),
-    slowDisk: (syncMs) => {
+    }),
+    pause: withoutOptions((ms) => machine.pause(ms)),
+    hangDisk: withoutOptions((ms) => machine.disk.hang(ms)),
+    slowDisk: withoutOptions((syncMs) => {
       machine.disk.trouble.syncDelayMs = syncMs;
-    },
-    jumpClock: (ms) => machine.clock.jump(ms),
+    }),
+    jumpClock: withoutOptions((ms) => machine.clock.jump(ms)),
   }));
 }

@@ -1,3 +1,4 @@
+import { checkNames, checkNoOptions, namesOf, type NoOptions } from '@kv/arguments';
 import { type AnyEncoding, KvClient, type KvClientOptions } from '@kv/client';
 import { type Clock, type Logger, type NodeOptions, systemRandom, type Timers } from '@kv/node';
 import { systemClock, systemTimers } from '@kv/storage';
@@ -95,10 +96,22 @@ export interface TestCluster extends AsyncDisposable {
  * await cluster.stop();
  */
 export async function testCluster(options: TestClusterOptions = {}): Promise<TestCluster> {
-  const cluster = new InProcessCluster(options);
+  const cluster = new InProcessCluster(checkNames(options, optionNames));
   await cluster.start();
   return cluster;
 }
+
+const optionNames = namesOf<TestClusterOptions>({
+  nodes: true,
+  replicationFactor: true,
+  partitions: true,
+  latencyMs: true,
+  memoryBytesMax: true,
+  evictPrefixes: true,
+  quotas: true,
+  time: true,
+  logger: true,
+});
 
 const nodesMax = 9;
 
@@ -168,7 +181,8 @@ class InProcessCluster implements TestCluster {
     return client;
   }
 
-  async advanceTime(ms: number): Promise<void> {
+  async advanceTime(ms: number, ...rest: NoOptions): Promise<void> {
+    checkNoOptions(rest);
     if (!Number.isFinite(ms) || ms < 0 || this.clock.nowMs() + ms > dateMsMax)
       throw new RangeError(
         `advanceTime: expected 0 or more milliseconds that end before the year 2089, got ${ms}`,
@@ -176,13 +190,15 @@ class InProcessCluster implements TestCluster {
     await this.#time.advance(ms);
   }
 
-  cutOff(id: string): void {
+  cutOff(id: string, ...rest: NoOptions): void {
+    checkNoOptions(rest);
     const { endpoint } = this.#nodeOf(id);
     this.#cutOff.add(endpoint);
     for (const host of this.#hosts) if (host !== endpoint) this.#cut(endpoint, host);
   }
 
-  heal(id: string): void {
+  heal(id: string, ...rest: NoOptions): void {
+    checkNoOptions(rest);
     const { endpoint } = this.#nodeOf(id);
     this.#cutOff.delete(endpoint);
     for (const host of this.#hosts) {
@@ -191,7 +207,8 @@ class InProcessCluster implements TestCluster {
     }
   }
 
-  async stop(): Promise<void> {
+  async stop(...rest: NoOptions): Promise<void> {
+    checkNoOptions(rest);
     await Promise.all(this.#clients.map((client) => client.close()));
     await Promise.all(this.nodes.map((node) => node.stop()));
   }

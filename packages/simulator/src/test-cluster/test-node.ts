@@ -1,3 +1,4 @@
+import { checkNoOptions, type NoOptions, rejectOptions } from '@kv/arguments';
 import { createNode, type Node, type NodeOptions, type NodePorts } from '@kv/node';
 import { createMemoryFileSystem, type MemoryFileSystem } from '@kv/testing';
 
@@ -53,7 +54,8 @@ export class InProcessNode implements TestNode {
     return this.#node !== undefined;
   }
 
-  async start(): Promise<void> {
+  async start(...rest: NoOptions): Promise<void> {
+    checkNoOptions(rest);
     if (this.#process !== undefined) return;
     const { network } = this.#ports;
     const timers = callTimers(this.#ports.timers);
@@ -71,7 +73,8 @@ export class InProcessNode implements TestNode {
     else await node.stop({ drainMs: 0 });
   }
 
-  async stop(): Promise<void> {
+  async stop(...rest: NoOptions): Promise<void> {
+    checkNoOptions(rest);
     const node = this.#node;
     const process = this.#process;
     this.#node = undefined;
@@ -79,7 +82,8 @@ export class InProcessNode implements TestNode {
     if (process !== undefined && this.#process === process) this.#end(process);
   }
 
-  kill(): void {
+  kill(...rest: NoOptions): void {
+    checkNoOptions(rest);
     const process = this.#process;
     const node = this.#node;
     if (process === undefined) return;
@@ -91,8 +95,12 @@ export class InProcessNode implements TestNode {
     void node?.stop({ drainMs: 0 }).catch(() => undefined);
   }
 
-  serving(): Promise<void> {
-    return this.#node?.serving() ?? Promise.reject(new Error(`node ${this.id} is not running`));
+  serving(...rest: NoOptions): Promise<void> {
+    return (
+      rejectOptions(rest) ??
+      this.#node?.serving() ??
+      Promise.reject(new Error(`node ${this.id} is not running`))
+    );
   }
 
   #end(process: SimulatedProcess): void {
