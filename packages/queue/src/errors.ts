@@ -1,12 +1,17 @@
+import { checkNames } from '@kv/arguments';
+
 import { checkNumber, checkType } from './checks.js';
 import { delayMsMax } from './limits.js';
+
+const optionNames = new Set(['cause']);
 
 /** A handler throws this to stop all workers from starting jobs for a time. Its job keeps its place, and loses no attempt. */
 export class RateLimitError extends Error {
   override readonly name = 'RateLimitError';
   readonly delayMs: number;
 
-  constructor(delayMs: number, options?: ErrorOptions) {
+  constructor(delayMs: number, options: ErrorOptions = {}) {
+    checkNames(options, optionNames);
     checkType('the delay of a RateLimitError', delayMs, 'number');
     checkNumber('the delay of a RateLimitError', delayMs, { min: 0, max: delayMsMax });
     super(`no job may start for ${delayMs} ms`, options);
