@@ -79,7 +79,7 @@ const cases: [operation: string, cause: string, key: string | undefined, call: (
   ['update', 'a long key', long, () => tenant.update(long, () => 'x')],
   ['update', 'an unreadable value', 'shop', () => typed.update('shop', () => 1)],
   ['getMany', 'an unreadable value', 'shop', () => typed.getMany(['a', 'shop'])],
-  ['getMany', 'a wrong option', undefined, () => tenant.getMany([], wrong)],
+  ['getMany', 'a wrong option', undefined, () => tenant.getMany([], { ttlMs: 1 } as never)],
   ['getAtomic', 'an unreadable value', 'shop', () => typed.getAtomic(['a', 'shop'])],
   ['getAtomic', 'a long key', long, () => tenant.getAtomic(['a', long])],
   ['getAtomic', 'a wrong option', undefined, () => tenant.getAtomic([], wrong)],

@@ -49,6 +49,7 @@ const calls: Record<string, (side: Side, input: Input) => unknown> = {
     return entry && flag ? store.delete(key, { ifVersion: entry.version }) : store.delete(key);
   },
   getMany: ({ store }, { key, other }) => store.getMany([key, other]),
+  getAtomic: ({ store }, { key, other, flag }) => store.getAtomic([key, other], { omitValues: flag }),
   putMany: ({ store }, { key, value, flag }) => store.putMany([flag ? [key, value] : { key, value }]),
   deleteMany: ({ store }, { key, other }) => store.deleteMany(new Set([key, other])),
   increment: ({ store }, { key }) => store.increment(key),

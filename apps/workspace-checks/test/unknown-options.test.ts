@@ -162,7 +162,7 @@ describe('an unknown option', () => {
     ['open', () => open(':memory:', unknownOption)],
     ['new Queue', () => new Queue(client, 'mail', unknownOption)],
     ['queueNames', () => queueNames(client, unknownOption)],
-    ['testCluster', () => testCluster(unknownOption)],
+    ['testCluster', () => testCluster({ time: 'ticking', ...(unknownOption as object) })],
     ['simulate', () => simulate(unknownOption)],
     ['startLocalCluster', () => startLocalCluster(unknownOption)],
   ])('is refused by %s', async (_, call) => {
@@ -194,6 +194,7 @@ describe("the options of a client's read", () => {
     ['the tx of a client', 'get getEntry has'],
     ['the tx of an embedded store', 'get getEntry has'],
     ['a mirror', 'get getEntry has keys values entries'],
+    ['a queue', 'get stats dead schedules'],
   ])('are accepted by %s in %s', async (title, names) => {
     const subject = subjects[title]!;
     const answers = new Set<string>();

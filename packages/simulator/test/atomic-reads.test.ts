@@ -66,7 +66,7 @@ describe('an atomic read', () => {
   it('names the argument that is wrong', () =>
     run(async ({ client }) => {
       const kv = client();
-      await expect(kv.getAtomic('a' as never)).rejects.toThrow('an array of keys is needed');
+      await expect(kv.getAtomic('a' as never)).rejects.toThrow('another iterable is needed');
       await expect(kv.getAtomic(['a', ''])).rejects.toThrow('the key is empty');
       await expect(kv.getAtomic(['a'], { omitValues: [] })).rejects.toThrow('one item for each key');
       await expect(kv.getAtomic(['a'], { omitValues: [{} as never] })).rejects.toThrow(

@@ -25,7 +25,8 @@ export function rejectOptions(rest: readonly unknown[]): Promise<never> | undefi
     checkNoOptions(rest);
     return undefined;
   } catch (error) {
-    return Promise.reject(error as Error);
+    // oxlint-disable-next-line typescript/prefer-promise-reject-errors -- It is passed on as it was thrown.
+    return Promise.reject(error);
   }
 }
 
