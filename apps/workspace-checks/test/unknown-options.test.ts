@@ -66,7 +66,6 @@ const made = (create: () => object | Promise<object>, rest: Omit<Subject, 'use'>
 const ofNamespace = {
   except: {
     namespace: 'All its arguments are names, and an object is refused as a name.',
-    typed: 'Its options have their own test.',
   },
 };
 const ofIterator = { except: { next: 'It belongs to the iterator protocol.', return: 'So does this.' } };

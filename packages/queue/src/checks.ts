@@ -1,6 +1,4 @@
-import { checkNames, nameOfType, refused } from '@kv/arguments';
-
-const noNames = new Set<string>();
+import { nameOfType, refused } from '@kv/arguments';
 
 /** Checks a number, unless it is left out. */
 export function checkNumber(
@@ -16,9 +14,4 @@ export function checkNumber(
 
 export function checkType(name: string, value: unknown, type: 'function' | 'number' | 'string'): void {
   if (typeof value !== type) throw new TypeError(`${name}: a ${type} is needed, not ${nameOfType(value)}`);
-}
-
-/** Refuses options behind the last parameter of a method that has none. The index that `map` passes is no option. */
-export function refuseOptions([options]: readonly unknown[]): void {
-  if (typeof options === 'object' && options !== null) checkNames(options, noNames);
 }
