@@ -1,4 +1,4 @@
-import { checkNoOptions, type NoOptions } from '@kv/arguments';
+import { checkNoOptions, detachable } from '@kv/arguments';
 import { startGateway } from '@kv/redis';
 
 import { type LocalClusterOptions, resolveOptions } from './options.js';
@@ -30,11 +30,11 @@ export async function startLocalCluster(options: LocalClusterOptions): Promise<L
   if (!redis) return cluster;
   try {
     const gateway = await startGateway({ ...redis, endpoints: cluster.endpoints });
-    const stop = async (...rest: NoOptions): Promise<void> => {
+    const stop = detachable(async (rest) => {
       checkNoOptions(rest);
       await gateway.stop();
       await cluster.stop();
-    };
+    });
     return { ...cluster, redisUrl: `redis://${gateway.host}:${gateway.port}`, stop };
   } catch (error) {
     await cluster.stop();

@@ -3,7 +3,7 @@ import { closeSync, fstatSync, openSync } from 'node:fs';
 import { createRequire } from 'node:module';
 import { dirname, join } from 'node:path';
 
-import { checkNames, checkNoOptions, type NoOptions, rejectOptions } from '@kv/arguments';
+import { checkNames, checkNoOptions, detachable, type NoOptions, rejectOptions } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 
 import { stopTimeoutMs } from './limits.js';
@@ -110,18 +110,18 @@ export function createLocalNode(options: LocalNodeOptions): LocalNode {
     get exit() {
       return running?.exit;
     },
-    start(...rest: NoOptions) {
+    start: detachable((rest) => {
       checkNoOptions(rest);
       if (running !== undefined) throw new KvError('internal', `${id} is already running`);
       running = spawnNode(options, logPath);
       void running.exit.then(() => (running = undefined));
-    },
+    }),
     async waitUntilServing(wait = {}) {
       checkNames(wait, waitNames);
       if (running === undefined) throw new KvError('unavailable', `${id} is not running`);
       await waitUntilServing({ id, address, exit: running.exit, ...wait });
     },
-    stop: (...rest: NoOptions) => rejectOptions(rest) ?? end('SIGTERM', stopTimeoutMs),
+    stop: detachable((rest) => rejectOptions(rest) ?? end('SIGTERM', stopTimeoutMs)),
     kill: (signal = 'SIGKILL', ...rest: NoOptions) => rejectOptions(rest) ?? end(signal),
   };
 }

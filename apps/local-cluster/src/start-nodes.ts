@@ -1,6 +1,6 @@
 import { join } from 'node:path';
 
-import { checkNoOptions, type NoOptions } from '@kv/arguments';
+import { checkNoOptions, detachable } from '@kv/arguments';
 
 import { prepareDirectory, readShape, requireSameShape } from './data-directory.js';
 import { createLocalNode, type LocalNode } from './node-process.js';
@@ -57,10 +57,10 @@ export async function startNodes(options: Omit<LocalClusterOptions, 'redis'>): P
     nodes,
     endpoints: nodes.map(({ address }) => address),
     consoleUrls: httpPorts.map((port) => `http://127.0.0.1:${port}/`),
-    async stop(...rest: NoOptions) {
+    stop: detachable(async (rest) => {
       checkNoOptions(rest);
       await Promise.all(nodes.map((node) => node.stop()));
-    },
+    }),
   };
   try {
     signal?.throwIfAborted();

@@ -176,9 +176,7 @@ describe('an unknown option', () => {
   });
 
   it('still frees a lock, which would otherwise be extended for ever', async () => {
-    // oxlint-disable-next-line typescript/unbound-method -- The methods of a lock need no this.
-    const { release } = await client.lock('lock');
-    await expect(Promise.resolve({ rows: 3 }).then(release)).rejects.toThrow('rows: there is no such option');
+    expect(await answerOfMethod(await client.lock('lock'), 'release', {}, unknownOption)).toBe(refusal);
     expect(await cluster.client().tryLock('lock')).toBeDefined();
   });
 });
@@ -214,6 +212,18 @@ describe('a method that serves as a callback', () => {
       ['key'].forEach(tx.delete);
     });
     expect(store.has('key')).toBe(false);
+  });
+
+  it.each(['release', 'cancel'] as const)('frees a lock by %s after work that has a result', async (name) => {
+    const lock = await client.lock('lock');
+    await client.put('key', 'value').then(lock[name]);
+    expect(await cluster.client().tryLock('lock')).toBeDefined();
+  });
+
+  it('takes a result for no option if it ends a hold or a local node', async () => {
+    const node = createLocalNode({ id: 'a', port: 0, dataDirectory: '\0', arguments: [] });
+    for (const end of [(await client.holdKeys(['key'])).release, node.stop])
+      await expect(Promise.resolve({ rows: 3 }).then(end)).resolves.toBeUndefined();
   });
 
   it.each([new Event('abort'), Object.assign(new Error('failed'), { code: 'EPIPE' }), 'SIGTERM'])(

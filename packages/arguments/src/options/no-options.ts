@@ -41,6 +41,18 @@ export function withoutOptions<Given extends unknown[], Result>(
 }
 
 /**
+ * Returns a method without parameters that programs take from its object and pass on, as in `work().then(lock.release)`. Its argument
+ * is then somebody's result, and no option. So `call` gets the arguments only if the method is called on an object that has it.
+ */
+export function detachable<Result>(call: (rest: readonly unknown[]) => Result): () => Result {
+  return function method(this: unknown, ...rest: readonly unknown[]) {
+    if (rest.length === 0) return call(rest);
+    const members = Object.values(Object.getOwnPropertyDescriptors(this ?? {}));
+    return call(members.some(({ value }) => value === method) ? rest : []);
+  };
+}
+
+/**
  * Accepts only the options of a client's read, so that one helper function can read from a client, a store, a transaction or a mirror.
  *
  * @throws KvError `invalid-argument` for any other option

@@ -1,5 +1,6 @@
 import {
   checkNoOptions,
+  detachable,
   type FailedCall,
   nameCall,
   namingCall,
@@ -107,14 +108,13 @@ export class HeldLock implements Lock {
     return this.#controller.signal;
   }
 
-  /** This is an arrow function, so that callers can take it from the lock and pass it on. */
-  readonly release = (...rest: NoOptions): Promise<void> => this.#releaseOnce(rest, 'release');
+  readonly release = detachable((rest) => this.#releaseOnce(rest, 'release'));
 
-  readonly cancel = (...rest: NoOptions): Promise<void> => {
+  readonly cancel = detachable((rest) => {
     this.#claim.waiveHold();
     this.#terms.label?.waiveHold();
     return this.#releaseOnce(rest, 'cancel');
-  };
+  });
 
   /** The read adds a check of the entry's version to the commit, so no clock of this process plays a part. */
   readonly requireIn = async (tx: AnyTransaction, ...rest: NoOptions): Promise<void> => {
@@ -227,7 +227,7 @@ export class HeldLock implements Lock {
     this.#controller.abort(reason);
   }
 
-  /** Options are refused only after the release. Otherwise `work().then(lock.release)` could leave a lock that is extended for ever. */
+  /** Options are refused only after the release. Otherwise the lock would be extended for ever. */
   #releaseOnce(rest: readonly unknown[], operation: string): Promise<void> {
     this.#released ??= this.#release();
     return rest.length === 0
