@@ -1,3 +1,4 @@
+import { checkNames, namesOf } from '@kv/arguments';
 import { KvError } from '@kv/errors';
 import { ChangeRequest, type ChangeResponse } from '@kv/proto';
 
@@ -27,11 +28,19 @@ export interface MemberChange {
 /** What a change moves. The fields are explained in `kv/v1/change.proto`. */
 export type ChangePlan = Readonly<ChangeResponse>;
 
+const newcomerNames = namesOf<NonNullable<MemberChange['add']>>({
+  id: true,
+  address: true,
+  zone: true,
+  weight: true,
+});
+
 export function changeRequestOf({
   remove = [],
   replicationFactor = 0,
   ...rest
 }: MemberChange): ChangeRequest {
+  if (rest.add) checkNames(rest.add, newcomerNames);
   if (!Array.isArray(remove)) throw new TypeError('remove must be an array of ids');
   if (replicationFactor !== replicationFactor >>> 0)
     throw new KvError(
