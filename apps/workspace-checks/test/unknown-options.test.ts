@@ -2,6 +2,7 @@
 import { afterEach, beforeEach, describe, expect, it } from '@jest/globals';
 import { KvClient, type KvError, type Namespace } from '@kv/client';
 import { createLocalNode, startLocalCluster } from '@kv/local-cluster';
+import { createNode } from '@kv/node';
 import { Queue, queueNames } from '@kv/queue';
 import { simulate, testCluster, type TestCluster } from '@kv/simulator';
 import { type KvStore, open } from '@kv/storage';
@@ -159,6 +160,9 @@ describe('an unknown option', () => {
   it.each<[string, () => unknown]>([
     ['new KvClient', () => new KvClient('127.0.0.1:1', unknownOption)],
     ['open', () => open(':memory:', unknownOption)],
+    ['the third argument of open', () => open(':memory:', {}, unknownOption)],
+    ['the added node of changeMembers', () => client.changeMembers({ add: unknownOption })],
+    ['createNode', () => createNode(unknownOption, undefined as never)],
     ['new Queue', () => new Queue(client, 'mail', unknownOption)],
     ['queueNames', () => queueNames(client, unknownOption)],
     ['testCluster', () => testCluster({ time: 'ticking', ...(unknownOption as object) })],
@@ -172,6 +176,15 @@ describe('an unknown option', () => {
     const untyped = store as unknown as { batch(...given: unknown[]): Promise<void> };
     const batch = untyped.batch([{ type: 'put', key: 'key', value: 'value' }], { ttlMs: 1_000 });
     await expect(batch).rejects.toMatchObject({ operation: 'batch', outcome: 'not-applied' });
+    expect(store.has('key')).toBe(false);
+  });
+
+  it('is an expiry in a delete of a batch, as in one of a commit', async () => {
+    const deleting = (ttlMs?: number) => store.batch([{ type: 'delete', key: 'key', ttlMs } as never]);
+    await store.put('key', 'value');
+    await expect(deleting(1_000)).rejects.toThrow('ttlMs: a delete takes no expiry');
+    expect(store.has('key')).toBe(true);
+    await deleting(undefined);
     expect(store.has('key')).toBe(false);
   });
 

@@ -1,3 +1,5 @@
+import { checkNames, namesOf } from '@kv/arguments';
+
 import type { AnyEncoding } from './encodings.js';
 import { EmbeddedStore } from './embedded-store.js';
 import { storePartitions } from '../limits.js';
@@ -14,6 +16,17 @@ import { StoreParts } from './store-parts.js';
 import { systemBootId } from '../system/boot-id.adapter.js';
 import { systemClock, systemTimers } from '../system/system-ports.adapter.js';
 import { waitingForLock } from './wait-for-lock.js';
+
+const portNames = namesOf<EnginePorts>({
+  fileSystem: true,
+  clock: true,
+  timers: true,
+  bootId: true,
+  logger: true,
+  onFatal: true,
+  onDirectoryLost: true,
+  onSync: true,
+});
 
 /**
  * Opens the store in a directory, and creates it if necessary. With `':memory:'` nothing is written to disk.
@@ -38,6 +51,7 @@ export async function open<
   ports: Partial<EnginePorts> = {},
 ): Promise<KvStore<KeyEncoding, ValueEncoding>> {
   const resolved = resolveStoreOptions(options);
+  checkNames(ports, portNames);
   const clock = ports.clock ?? systemClock();
   // A store that somebody forgot to close must not keep the process from ending.
   const timers = ports.timers ?? systemTimers({ keepAlive: false });
