@@ -11,7 +11,8 @@ export class RateLimitError extends Error {
   readonly delayMs: number;
 
   constructor(delayMs: number, options: ErrorOptions = {}) {
-    checkNames(options, optionNames);
+    // The type `ErrorOptions` admits a caught error too. Refusing it would make the job fail instead of wait.
+    if (!(options instanceof Error)) checkNames(options, optionNames);
     checkType('the delay of a RateLimitError', delayMs, 'number');
     checkNumber('the delay of a RateLimitError', delayMs, { min: 0, max: delayMsMax });
     super(`no job may start for ${delayMs} ms`, options);

@@ -50,6 +50,7 @@ it('the constructors, queueNames and close refuse an unknown option', async () =
   const { queue, store } = await embeddedQueue();
   expect(() => new Queue(store, 'mail', unknown)).toThrow('colour');
   expect(() => new RateLimitError(1, unknown)).toThrow('colour');
+  expect(new RateLimitError(1, new Error('too many requests')).delayMs).toBe(1);
   await expect(queueNames(store, unknown).next()).rejects.toMatchObject(refusal);
   await expect(queue.work(() => undefined).close(unknown)).rejects.toMatchObject(refusal);
 });
