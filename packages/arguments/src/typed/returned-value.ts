@@ -1,5 +1,6 @@
 /** Finds the stored parts that the result of an update's function carries, and the objects with unknown fields that it has replaced. */
 import {
+  contentOf,
   type Field,
   fieldOf,
   type Fields,
@@ -36,7 +37,7 @@ export class ReturnedValue {
     this.#missing = Map.groupBy(before.origins, ({ path, unknown }) => `${placeOf(path)}${unknown}`);
     this.input = this.#visit(value, [], []);
     for (const { path } of [...this.#missing.values()].flat()) {
-      const gone = path.slice(0, path.findIndex((_, at) => isAbsent(value, path.slice(0, at + 1))) + 1);
+      const gone = path.slice(0, path.findIndex((_, at) => isAbsent(this.input, path.slice(0, at + 1))) + 1);
       const shape = shapeOf(gone.reduce(fieldOf, before.known), gone);
       if (this.#newcomers.has(placeOf(path)) || this.#newcomers.has(shape)) refuseUpdate(path, 'replaced');
     }
@@ -52,11 +53,12 @@ export class ReturnedValue {
       if (!isAsPut) this.spelled.push({ path, value: json, part });
       return json;
     }
-    if (this.#ancestors.has(part) || !(Array.isArray(part) || hasFields(part))) return part;
+    const content = contentOf(part);
+    if (this.#ancestors.has(part) || !(Array.isArray(content) || hasFields(content))) return part;
     this.#ancestors.add(part);
-    const input = Array.isArray(part)
-      ? this.#visitList(part, path, storedPath)
-      : this.#visitObject(part, path, storedPath);
+    const input = Array.isArray(content)
+      ? this.#visitList(content, path, storedPath)
+      : this.#visitObject(part as Fields, content, path, storedPath);
     this.#ancestors.delete(part);
     return input;
   }
@@ -73,8 +75,8 @@ export class ReturnedValue {
     );
   }
 
-  #visitObject(object: Fields, path: Path, storedPath: Path): Fields {
-    const from = this.#isTraced ? this.#trace(object, path, storedPath) : storedPath;
+  #visitObject(instance: object, object: Fields, path: Path, storedPath: Path): Fields {
+    const from = this.#isTraced ? this.#trace(instance, object, path, storedPath) : storedPath;
     const names = Object.keys(object);
     const input: Fields = {};
     for (const name of names)
@@ -84,10 +86,12 @@ export class ReturnedValue {
   }
 
   /** Collects an object's unknown fields, notes whether it is new at its place, and returns its stored path. */
-  #trace(object: Fields, path: Path, storedPath: Path): Path {
+  #trace(instance: object, object: Fields, path: Path, storedPath: Path): Path {
     const place = placeOf(path);
     // The unknown fields of an object from another key stay behind, as in a put.
-    const origins = originsOf(object).filter(({ unknown }) => this.#ownTexts.has(unknown));
+    const origins = originsOf(instance === object ? object : { ...instance, ...object }).filter(
+      ({ unknown }) => this.#ownTexts.has(unknown),
+    );
     for (const { path: from, unknown } of origins) {
       if (unknown === undefined) continue;
       // An earlier put of the transaction may have moved the object to its present place.
