@@ -36,9 +36,13 @@ export class ReturnedValue {
     this.#isTraced = this.#ownTexts.size > 1 || before.spellings.areAmbiguous;
     this.#missing = Map.groupBy(before.origins, ({ path, unknown }) => `${placeOf(path)}${unknown}`);
     this.input = this.#visit(value, [], []);
+    // Many objects may have gone with one large record, whose shape is computed only once.
+    const shapes = new Map<unknown, string>();
     for (const { path } of [...this.#missing.values()].flat()) {
       const gone = path.slice(0, path.findIndex((_, at) => isAbsent(this.input, path.slice(0, at + 1))) + 1);
-      const shape = shapeOf(gone.reduce(fieldOf, before.known), gone);
+      const shape = shapes.getOrInsertComputed(gone.reduce(fieldOf, before.known), (part) =>
+        shapeOf(part, gone),
+      );
       if (this.#newcomers.has(placeOf(path)) || this.#newcomers.has(shape)) refuseUpdate(path, 'replaced');
     }
   }

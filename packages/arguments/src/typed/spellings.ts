@@ -1,7 +1,7 @@
 import { isDate } from 'node:util/types';
 
 import { isOrdinary } from '../encoding/json.js';
-import { firstDifference, hasToJson, type Path, placeOf } from '../encoding/value-parts.js';
+import { firstDifference, hasToJson, isNested, type Path, placeOf } from '../encoding/value-parts.js';
 import { refuseUpdate } from './update-refusals.js';
 
 /** Matches a time below milliseconds, and a number with more digits than JavaScript holds. */
@@ -12,6 +12,12 @@ interface Spelling {
   readonly json: unknown;
 }
 
+/** The first spelling of one value at one place, and what is known of the others. */
+interface Variants extends Spelling {
+  areSeveral: boolean;
+  areTooPrecise: boolean;
+}
+
 /** Remembers the stored JSON of the parts that reading has converted, such as the text of a date. */
 export class Spellings {
   /** Is true if a list holds one value in several spellings, such as two dates within a millisecond. */
@@ -20,14 +26,17 @@ export class Spellings {
   readonly #all: (Spelling & { readonly path: Path; readonly key: string })[] = [];
   /** Only ambiguous spellings need this index, so it is built at its first use. */
   #byPath: Map<string, Spelling> | undefined;
-  readonly #byPlace = new Map<string, Map<string | undefined, Spelling[]>>();
+  readonly #byPlace = new Map<string, Map<string | undefined, Variants>>();
 
   add(part: unknown, path: Path, json: unknown): void {
     const key = keyOf(part);
     if (key === undefined) return;
-    const known = this.#byPlace.getOrInsertComputed(placeOf(path), () => new Map()).getOrInsert(key, []);
-    if (known.every((other) => firstDifference(other.json, json) !== undefined)) known.push({ json });
-    this.areAmbiguous ||= known.length > 1;
+    const variants = this.#byPlace
+      .getOrInsertComputed(placeOf(path), () => new Map())
+      .getOrInsert(key, { json, areSeveral: false, areTooPrecise: false });
+    variants.areSeveral ||= firstDifference(variants.json, json) !== undefined;
+    variants.areTooPrecise ||= !isNested(json) && tooPrecise.test(String(json));
+    this.areAmbiguous ||= variants.areSeveral;
     this.#firstSteps.add(placeOf(path.slice(0, 1)));
     this.#all.push({ path, key, json });
   }
@@ -39,10 +48,10 @@ export class Spellings {
 
   /** Finds the spelling of an equal part that was stored at this place. If there are several, it takes the one at `storedPath`. */
   find(part: unknown, path: Path, storedPath: Path): Spelling | undefined {
-    const known = this.#byPlace.get(placeOf(path))?.get(keyOf(part)) ?? [];
-    if (known.length < 2) return known[0];
+    const variants = this.#byPlace.get(placeOf(path))?.get(keyOf(part));
+    if (variants?.areSeveral !== true) return variants;
     const own = this.at(part, storedPath);
-    if (!own && known.some(({ json }) => tooPrecise.test(String(json)))) refuseUpdate(path, 'ambiguous');
+    if (!own && variants.areTooPrecise) refuseUpdate(path, 'ambiguous');
     return own;
   }
 
