@@ -2,7 +2,7 @@
  * Refuses the update of a value that reading has changed. The fields that a migration or a fallback has consumed look like unknown
  * ones, so the schema reads the value again with wrong values in it.
  */
-import { fieldOf, type Fields, isNested, isSameAt, nameOfPath, type Path } from '../encoding/value-parts.js';
+import { fieldOf, type Fields, isNested, isSameAt, type Path } from '../encoding/value-parts.js';
 import { readingWithMisfits } from './ignored-fields.js';
 import type { ReadValue } from './read-value.js';
 import type { SchemaReader } from './schema-reader.js';
@@ -26,8 +26,8 @@ function firstMigratedField(
   schema: SchemaReader,
 ): Path | undefined {
   if (origins.length === 0 || added.length === 0) return undefined;
-  const unknown = origins.flatMap(({ path, unknown: json }) =>
-    Object.entries(JSON.parse(json!) as Fields).map(([name, value]) => ({ path: [...path, name], value })),
+  const unknown = origins.flatMap(({ path, fields }) =>
+    fields.map(([name, value]) => ({ path: [...path, name], value })),
   );
   const { output } = schema.tryRead(text);
   let suspects = added;
@@ -45,11 +45,10 @@ function firstFallback(text: string, { origins }: ReadValue, schema: SchemaReade
   // A wrong value hides the objects within, so each depth needs its own readings.
   for (const [depth, objects] of Map.groupBy(origins, ({ path }) => path.length)) {
     const fields = objects.map(({ path }) => ({ path, value: {} }));
-    const misfits = new Set(
-      readingWithMisfits(text, fields, schema).misfits?.map((path) => nameOfPath(path.slice(0, depth))),
-    );
+    const { misfits = [] } = readingWithMisfits(text, fields, schema);
+    const refused = new Set(misfits.map((path) => JSON.stringify(path.slice(0, depth))));
     const isMisfit = (path: Path): boolean =>
-      misfits.has(nameOfPath(path)) || (path.length > 0 && isMisfit(path.slice(0, -1)));
+      refused.has(JSON.stringify(path)) || (path.length > 0 && isMisfit(path.slice(0, -1)));
     const accepted = fields.filter(({ path }) => !isMisfit(path));
     if (accepted.length === 0) continue;
     const stored: unknown = JSON.parse(text);

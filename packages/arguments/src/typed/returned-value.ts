@@ -6,6 +6,7 @@ import {
   type Fields,
   hasFields,
   hasToJson,
+  isNested,
   type Path,
   placeOf,
   setField,
@@ -34,16 +35,16 @@ export class ReturnedValue {
     this.#before = before;
     this.#ownTexts = new Set([undefined, ...[...before.origins, ...earlier].map(({ unknown }) => unknown)]);
     this.#isTraced = this.#ownTexts.size > 1 || before.spellings.areAmbiguous;
-    this.#missing = Map.groupBy(before.origins, ({ path, unknown }) => `${placeOf(path)}${unknown}`);
+    this.#missing = Map.groupBy(before.origins, ({ place, unknown }) => `${place}${unknown}`);
     this.input = this.#visit(value, [], []);
     // Many objects may have gone with one large record, whose shape is computed only once.
     const shapes = new Map<unknown, string>();
-    for (const { path } of [...this.#missing.values()].flat()) {
+    for (const { path, place } of [...this.#missing.values()].flat()) {
       const gone = path.slice(0, path.findIndex((_, at) => isAbsent(this.input, path.slice(0, at + 1))) + 1);
       const shape = shapes.getOrInsertComputed(gone.reduce(fieldOf, before.known), (part) =>
         shapeOf(part, gone),
       );
-      if (this.#newcomers.has(placeOf(path)) || this.#newcomers.has(shape)) refuseUpdate(path, 'replaced');
+      if (this.#newcomers.has(place) || this.#newcomers.has(shape)) refuseUpdate(path, 'replaced');
     }
   }
 
@@ -83,8 +84,11 @@ export class ReturnedValue {
     const from = this.#isTraced ? this.#trace(instance, object, path, storedPath) : storedPath;
     const names = Object.keys(object);
     const input: Fields = {};
-    for (const name of names)
-      setField(input, name, this.#visit(object[name], [...path, name], [...from, name]));
+    for (const name of names) {
+      const field = object[name];
+      const staysAsIs = !isNested(field) && this.#before.spellings.areNone;
+      setField(input, name, staysAsIs ? field : this.#visit(field, [...path, name], [...from, name]));
+    }
     // A put must see an instance without fields, which it refuses.
     return names.length === 0 ? object : input;
   }
@@ -96,18 +100,17 @@ export class ReturnedValue {
     const origins = originsOf(instance === object ? object : { ...instance, ...object }).filter(
       ({ unknown }) => this.#ownTexts.has(unknown),
     );
-    for (const { path: from, unknown } of origins) {
+    for (const { place: from, fields, unknown } of origins) {
       if (unknown === undefined) continue;
       // An earlier put of the transaction may have moved the object to its present place.
-      if (!this.#missing.get(placeOf(from) + unknown)?.pop()) this.#missing.get(place + unknown)?.pop();
-      for (const [name, value] of Object.entries(JSON.parse(unknown) as Fields))
-        this.unknown.push({ path: [...path, name], value });
+      if (!this.#missing.get(from + unknown)?.pop()) this.#missing.get(place + unknown)?.pop();
+      for (const [name, value] of fields) this.unknown.push({ path: [...path, name], value });
     }
     // The two places differ if an object around this one has moved.
     for (const each of [place, placeOf(storedPath)])
-      if (!origins.some((origin) => placeOf(origin.path) === each)) this.#newcomers.add(each);
-    const hasNewName = typeof path.at(-1) === 'string' && isAbsent(this.#before.known, path);
-    if (origins.length === 0 && hasNewName) this.#newcomers.add(shapeOf(object, path));
+      if (!origins.some((origin) => origin.place === each)) this.#newcomers.add(each);
+    if (origins.length === 0 && typeof path.at(-1) === 'string' && isAbsent(this.#before.known, path))
+      this.#newcomers.add(shapeOf(object, path));
     return origins.at(-1)?.path ?? storedPath;
   }
 }

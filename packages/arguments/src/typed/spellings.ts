@@ -41,6 +41,10 @@ export class Spellings {
     this.#all.push({ path, key, json });
   }
 
+  get areNone(): boolean {
+    return this.#all.length === 0;
+  }
+
   /** Returns true for a top-level part without any spelling, which need not be searched. */
   skips(path: Path): boolean {
     return path.length === 1 && !this.#firstSteps.has(placeOf(path));
@@ -48,6 +52,7 @@ export class Spellings {
 
   /** Finds the spelling of an equal part that was stored at this place. If there are several, it takes the one at `storedPath`. */
   find(part: unknown, path: Path, storedPath: Path): Spelling | undefined {
+    if (this.areNone) return undefined;
     const variants = this.#byPlace.get(placeOf(path))?.get(keyOf(part));
     if (variants?.areSeveral !== true) return variants;
     const own = this.at(part, storedPath);
