@@ -1,10 +1,12 @@
 /** Finds the stored parts that the result of an update's function carries, and the objects with unknown fields that it has replaced. */
 import {
+  contentOf,
   type Field,
   fieldOf,
   type Fields,
   hasFields,
   hasToJson,
+  isNested,
   type Path,
   placeOf,
   setField,
@@ -33,12 +35,16 @@ export class ReturnedValue {
     this.#before = before;
     this.#ownTexts = new Set([undefined, ...[...before.origins, ...earlier].map(({ unknown }) => unknown)]);
     this.#isTraced = this.#ownTexts.size > 1 || before.spellings.areAmbiguous;
-    this.#missing = Map.groupBy(before.origins, ({ path, unknown }) => `${placeOf(path)}${unknown}`);
+    this.#missing = Map.groupBy(before.origins, ({ place, unknown }) => `${place}${unknown}`);
     this.input = this.#visit(value, [], []);
-    for (const { path } of [...this.#missing.values()].flat()) {
-      const gone = path.slice(0, path.findIndex((_, at) => isAbsent(value, path.slice(0, at + 1))) + 1);
-      const shape = shapeOf(gone.reduce(fieldOf, before.known), gone);
-      if (this.#newcomers.has(placeOf(path)) || this.#newcomers.has(shape)) refuseUpdate(path, 'replaced');
+    // Many objects may have gone with one large record, whose shape is computed only once.
+    const shapes = new Map<unknown, string>();
+    for (const { path, place } of [...this.#missing.values()].flat()) {
+      const gone = path.slice(0, path.findIndex((_, at) => isAbsent(this.input, path.slice(0, at + 1))) + 1);
+      const shape = shapes.getOrInsertComputed(gone.reduce(fieldOf, before.known), (part) =>
+        shapeOf(part, gone),
+      );
+      if (this.#newcomers.has(place) || this.#newcomers.has(shape)) refuseUpdate(path, 'replaced');
     }
   }
 
@@ -52,11 +58,12 @@ export class ReturnedValue {
       if (!isAsPut) this.spelled.push({ path, value: json, part });
       return json;
     }
-    if (this.#ancestors.has(part) || !(Array.isArray(part) || hasFields(part))) return part;
+    const content = contentOf(part);
+    if (this.#ancestors.has(part) || !(Array.isArray(content) || hasFields(content))) return part;
     this.#ancestors.add(part);
-    const input = Array.isArray(part)
-      ? this.#visitList(part, path, storedPath)
-      : this.#visitObject(part, path, storedPath);
+    const input = Array.isArray(content)
+      ? this.#visitList(content, path, storedPath)
+      : this.#visitObject(part as Fields, content, path, storedPath);
     this.#ancestors.delete(part);
     return input;
   }
@@ -73,33 +80,37 @@ export class ReturnedValue {
     );
   }
 
-  #visitObject(object: Fields, path: Path, storedPath: Path): Fields {
-    const from = this.#isTraced ? this.#trace(object, path, storedPath) : storedPath;
+  #visitObject(instance: object, object: Fields, path: Path, storedPath: Path): Fields {
+    const from = this.#isTraced ? this.#trace(instance, object, path, storedPath) : storedPath;
     const names = Object.keys(object);
     const input: Fields = {};
-    for (const name of names)
-      setField(input, name, this.#visit(object[name], [...path, name], [...from, name]));
+    for (const name of names) {
+      const field = object[name];
+      const staysAsIs = !isNested(field) && this.#before.spellings.areNone;
+      setField(input, name, staysAsIs ? field : this.#visit(field, [...path, name], [...from, name]));
+    }
     // A put must see an instance without fields, which it refuses.
     return names.length === 0 ? object : input;
   }
 
   /** Collects an object's unknown fields, notes whether it is new at its place, and returns its stored path. */
-  #trace(object: Fields, path: Path, storedPath: Path): Path {
+  #trace(instance: object, object: Fields, path: Path, storedPath: Path): Path {
     const place = placeOf(path);
     // The unknown fields of an object from another key stay behind, as in a put.
-    const origins = originsOf(object).filter(({ unknown }) => this.#ownTexts.has(unknown));
-    for (const { path: from, unknown } of origins) {
+    const origins = originsOf(instance === object ? object : { ...instance, ...object }).filter(
+      ({ unknown }) => this.#ownTexts.has(unknown),
+    );
+    for (const { place: from, fields, unknown } of origins) {
       if (unknown === undefined) continue;
       // An earlier put of the transaction may have moved the object to its present place.
-      if (!this.#missing.get(placeOf(from) + unknown)?.pop()) this.#missing.get(place + unknown)?.pop();
-      for (const [name, value] of Object.entries(JSON.parse(unknown) as Fields))
-        this.unknown.push({ path: [...path, name], value });
+      if (!this.#missing.get(from + unknown)?.pop()) this.#missing.get(place + unknown)?.pop();
+      for (const [name, value] of fields) this.unknown.push({ path: [...path, name], value });
     }
     // The two places differ if an object around this one has moved.
     for (const each of [place, placeOf(storedPath)])
-      if (!origins.some((origin) => placeOf(origin.path) === each)) this.#newcomers.add(each);
-    const hasNewName = typeof path.at(-1) === 'string' && isAbsent(this.#before.known, path);
-    if (origins.length === 0 && hasNewName) this.#newcomers.add(shapeOf(object, path));
+      if (!origins.some((origin) => origin.place === each)) this.#newcomers.add(each);
+    if (origins.length === 0 && typeof path.at(-1) === 'string' && isAbsent(this.#before.known, path))
+      this.#newcomers.add(shapeOf(object, path));
     return origins.at(-1)?.path ?? storedPath;
   }
 }
