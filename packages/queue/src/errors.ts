@@ -2,20 +2,29 @@ import { checkNames } from '@kv/arguments';
 
 import { checkNumber, checkType } from './checks.js';
 import { delayMsMax } from './limits.js';
+import { checkGroup } from './options.js';
 
-const optionNames = new Set(['cause']);
+export interface RateLimitOptions extends ErrorOptions {
+  /** Only the jobs of this group wait. With `undefined`, the whole queue does. */
+  readonly group?: string | undefined;
+}
 
-/** A handler throws this to stop all workers from starting jobs for a time. Its job keeps its place, and loses no attempt. */
+const optionNames = new Set(['group', 'cause']);
+
+/** A handler throws this to stop all workers from starting jobs, or those of one group, for a time. Its job keeps its place, and loses no attempt. */
 export class RateLimitError extends Error {
   override readonly name = 'RateLimitError';
   readonly delayMs: number;
+  readonly group: string | undefined;
 
-  constructor(delayMs: number, options: ErrorOptions = {}) {
-    checkNames(options, optionNames);
+  constructor(delayMs: number, options: RateLimitOptions = {}) {
+    const { group } = checkNames(options, optionNames);
+    if (group !== undefined) checkGroup(group);
     checkType('the delay of a RateLimitError', delayMs, 'number');
     checkNumber('the delay of a RateLimitError', delayMs, { min: 0, max: delayMsMax });
-    super(`no job may start for ${delayMs} ms`, options);
+    super(`no job ${group === undefined ? '' : 'of the group '}may start for ${delayMs} ms`, options);
     this.delayMs = delayMs;
+    this.group = group;
   }
 }
 

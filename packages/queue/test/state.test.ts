@@ -241,8 +241,10 @@ it('starts no job during a pause, also on a new worker, and shows that in stats'
   const { queue } = await embeddedQueue<number>();
   expect(await queue.stats()).toEqual({
     isPaused: false,
+    pausedGroups: [],
     rateLimitedMs: 0,
     hasDueJobs: false,
+    oldestWaitMs: 0,
     dead: 0,
     workers: [],
   });

@@ -1,7 +1,7 @@
 /** Reads the first jobs of a queue or of its lanes, and passes over the backlogs behind them. */
 import { textOf } from '@kv/arguments';
 
-import { endOf, laneOf, stateOf, type StoredJob } from './layout.js';
+import { before, endOf, laneOf, stateOf, type StoredJob, timeOf } from './layout.js';
 import type { Table, Tables } from './tables.js';
 
 export interface FrontJob {
@@ -21,6 +21,7 @@ const rowLengthMin = 256 * 1024;
 const pageGrowthMax = 4;
 
 const headKeysPerPage = 512;
+const jobsPerPageMax = 256;
 
 /** Yields the first jobs of the range, among which are those that workers have claimed. It goes on through short lanes. */
 export async function* frontOf(
@@ -75,4 +76,20 @@ export async function* headsOfLanes({ laneJobs, options }: Tables): AsyncGenerat
     if (keys.length < headKeysPerPage) return;
     after = endOf(laneOf(keys.at(-1)!));
   }
+}
+
+/** Yields the jobs of a lane, or the plain jobs, from this key on. The reads begin small, because the caller may need only one job. */
+export async function* jobsFrom(tables: Tables, head: string): AsyncGenerator<Omit<FrontJob, 'isLast'>> {
+  const range = { gt: before(head), lt: endOf(laneOf(head)), ...tables.options.read };
+  for (let limit = 2; ; limit = Math.min(2 * limit, jobsPerPageMax)) {
+    const page = await Array.fromAsync(tables.jobsFor(head).entries({ ...range, limit }));
+    for (const [key, job] of page) yield { key: textOf(key), job };
+    if (page.length < limit) return;
+    range.gt = textOf(page.at(-1)![0]);
+  }
+}
+
+/** Returns the key of the first job of each lane, the oldest first. */
+export async function oldestHeads(tables: Tables): Promise<string[]> {
+  return (await Array.fromAsync(headsOfLanes(tables))).flat().sort((a, b) => timeOf(a) - timeOf(b));
 }

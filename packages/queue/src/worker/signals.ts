@@ -1,13 +1,15 @@
-/** Follows the keys under `live:` with one watch, and knows from them whether jobs may start. */
+/** Follows the keys under `live:` with one watch, and knows from them whether the jobs of the queue, and those of each group, may start. */
 import { textOf } from '@kv/arguments';
 
-import { cancelPrefix, limitedKey, pausedKey } from '../stored/lanes.js';
-import { type Tables, unlessFull } from '../stored/tables.js';
+import { cancelPrefix, groupIn, keyFor, limitedKey, pausedKey } from '../stored/lanes.js';
+import { type Entry, type Tables, unlessFull } from '../stored/tables.js';
 import { Sleeper } from './sleeper.js';
 
 export interface SignalListener {
-  /** Takes a change of a mark or a slot. The value of a key that is gone is `undefined`. */
-  readonly onChange: (key: string, value: unknown) => void;
+  /** Takes a change of any other key. The entry of a key that is gone is `undefined`. */
+  readonly onChange: (key: string, entry: Entry<unknown> | undefined) => void;
+  /** Is called when `closedUntilMs` may have changed for this group. */
+  readonly onGroupChange: (group: string) => void;
   readonly onCancel: (jobKey: string) => void;
   /** Is called when a watch has reported all keys for the first time. */
   readonly onSynced: () => void;
@@ -15,6 +17,9 @@ export interface SignalListener {
   readonly wake: () => void;
   readonly report: (error: unknown) => void;
 }
+
+/** The keys of the pauses and the limits begin with these. */
+const closingKeys = [pausedKey, limitedKey];
 
 const retryMs = 1_000;
 
@@ -26,10 +31,10 @@ export class Signals {
   readonly #listener: SignalListener;
   readonly #controller = new AbortController();
   readonly #pauses: Sleeper;
-  /** The values of the pause and the limit. It is undefined until they are known. */
+  /** The values of the pauses and the limits. It is undefined until they are known. */
   #values: ReadonlyMap<string, unknown> | undefined;
-  /** This worker's own `RateLimitError` counts before the store has it. */
-  #ownLimitMs = 0;
+  /** This worker's own `RateLimitError` counts before the store has it. These are the ends of the waits, by their keys. */
+  readonly #ownLimitsMs = new Map<string, number>();
 
   constructor(tables: Tables, listener: SignalListener) {
     this.#tables = tables;
@@ -38,22 +43,28 @@ export class Signals {
     void this.#follow();
   }
 
-  /** No job may start before this time of the store. */
-  get closedUntilMs(): number {
-    if (this.#values === undefined || this.#values.get(pausedKey) !== undefined) return Infinity;
-    return Math.max(Number(this.#values.get(limitedKey) ?? 0), this.#ownLimitMs);
+  /** Returns the store's time before which no job may start. With a group, it tells only of that group's own pause and limit. */
+  closedUntilMs(group?: string): number {
+    if (this.#values === undefined) return group === undefined ? Infinity : 0;
+    if (this.#values.has(keyFor(pausedKey, group))) return Infinity;
+    const key = keyFor(limitedKey, group);
+    // A full store refuses the key, so no watch reports its end.
+    if (this.#ownLimitsMs.get(key)! <= this.#tables.time.nowMs()) this.#ownLimitsMs.delete(key);
+    return Math.max(Number(this.#values.get(key) ?? 0), this.#ownLimitsMs.get(key) ?? 0);
   }
 
-  /** Stops all workers from starting jobs for this long. */
-  async limit(delayMs: number): Promise<void> {
+  /** Stops all workers from starting jobs, or those of one group, for this long. */
+  async limit(delayMs: number, group: string | undefined): Promise<void> {
     const { live, time } = this.#tables;
+    const key = keyFor(limitedKey, group);
     const untilMs = Math.ceil((time.nowMs() + delayMs) / limitStepMs) * limitStepMs;
-    if (untilMs <= this.#ownLimitMs) return;
-    this.#ownLimitMs = untilMs;
+    if (untilMs <= (this.#ownLimitsMs.get(key) ?? 0)) return;
+    this.#ownLimitsMs.set(key, untilMs);
+    this.#announce(key);
     await this.#tables
       .transaction(async (tx) => {
-        const storedMs = Number((await live.in(tx).get(limitedKey)) ?? 0);
-        if (storedMs < untilMs) live.in(tx).put(limitedKey, untilMs, { ttlMs: Math.ceil(delayMs + retryMs) });
+        const storedMs = Number((await live.in(tx).get(key)) ?? 0);
+        if (storedMs < untilMs) live.in(tx).put(key, untilMs, { ttlMs: Math.ceil(delayMs + retryMs) });
       })
       .catch(unlessFull);
   }
@@ -83,36 +94,51 @@ export class Signals {
     for await (const event of live.watch({ prefix: '', signal: this.#controller.signal })) {
       if (event.type === 'put') time.observe(event.version);
       if (event.type === 'put' || event.type === 'gone')
-        this.#notice(textOf(event.key), event.type === 'put' ? event.value : undefined, watched);
+        this.#notice(textOf(event.key), event.type === 'put' ? event : undefined, watched);
       else if (this.#values === watched) continue;
       else if (event.type === 'stale') await this.#read();
       else {
-        this.#values = watched;
+        this.#replace(watched);
         this.#listener.onSynced();
-        this.#listener.wake();
       }
     }
   }
 
-  #notice(key: string, value: unknown, watched: Map<string, unknown>): void {
-    if (key === pausedKey || key === limitedKey) {
-      watched.set(key, value);
-      if (key === limitedKey && value === undefined) this.#ownLimitMs = 0;
-      this.#listener.wake();
-    } else if (!key.startsWith(cancelPrefix)) this.#listener.onChange(key, value);
-    else if (value !== undefined) this.#listener.onCancel(key.slice(cancelPrefix.length));
+  #notice(key: string, entry: Entry<unknown> | undefined, watched: Map<string, unknown>): void {
+    if (closingKeys.some((prefix) => key.startsWith(prefix))) {
+      if (entry !== undefined) watched.set(key, entry.value);
+      else for (const values of [watched, this.#ownLimitsMs]) values.delete(key);
+      this.#announce(key);
+    } else if (!key.startsWith(cancelPrefix)) this.#listener.onChange(key, entry);
+    else if (entry !== undefined) this.#listener.onCancel(key.slice(cancelPrefix.length));
   }
 
   /** Plain jobs must go on while the nodes refuse a watch, and a pause must still hold. */
   async #read(): Promise<void> {
     const { live, options } = this.#tables;
-    const read = async (key: string) => [key, (await live.getEntry(key, options.read))?.value] as const;
+    const read = (prefix: string) =>
+      Array.fromAsync(
+        live.entries({ prefix, ...options.read }),
+        ([key, value]) => [textOf(key), value] as const,
+      );
     try {
       if (!this.#pauses.isStopped())
-        this.#values = new Map(await Promise.all([pausedKey, limitedKey].map(read)));
-      this.#listener.wake();
+        this.#replace(new Map((await Promise.all(closingKeys.map(read))).flat()));
     } catch (error) {
       this.#listener.report(error);
     }
+  }
+
+  #replace(values: ReadonlyMap<string, unknown>): void {
+    const keys = new Set([...(this.#values?.keys() ?? []), ...values.keys()]);
+    this.#values = values;
+    for (const key of keys) this.#announce(key);
+    this.#listener.wake();
+  }
+
+  #announce(key: string): void {
+    const group = groupIn(key);
+    if (group === undefined) this.#listener.wake();
+    else this.#listener.onGroupChange(group);
   }
 }

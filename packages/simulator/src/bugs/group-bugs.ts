@@ -102,8 +102,8 @@ export const groupBugs: readonly DeliberateBug[] = [
     ...ofLimits,
     ...replacing({
       file: 'queue/worker/signals.js',
-      code: 'this.#values.get(pausedKey) !== undefined',
-      instead: 'false',
+      code: 'this.#values.has(keyFor(pausedKey, group))',
+      instead: 'group !== undefined && this.#values.has(keyFor(pausedKey, group))',
     }),
   },
   {

@@ -1,3 +1,4 @@
+import type { Rate } from '../../options.js';
 import type { Candidate } from '../lease.js';
 import type { Outcome, Turn } from '../turn.js';
 import type { Lane } from './lane.js';
@@ -11,6 +12,9 @@ export class LaneTurn implements Turn {
   readonly #lane: Lane;
   readonly #onChange: (freed: Slot | undefined) => void;
   readonly #previous: Promise<boolean> | undefined;
+  /** The rate of the group, for as long as the job counts among its claims. */
+  #rate: Rate | undefined;
+  #startByMs = Infinity;
   #ending: PromiseWithResolvers<boolean> | undefined;
 
   constructor(
@@ -25,18 +29,25 @@ export class LaneTurn implements Turn {
     this.#lane = lane;
     this.#onChange = onChange;
     this.#previous = lane.ending;
+    this.#rate = lane.group.rate;
+    if (this.#rate !== undefined) lane.group.window.claims += 1;
     if (slot !== undefined)
       slot.mayStandIn = this.isOrdered || lane.runningElsewhere + lane.group.busySlots <= limit;
   }
 
   mayStart(): boolean | Promise<boolean> {
-    return this.#previous ?? true;
+    return this.#rate === undefined ? (this.#previous ?? true) : this.#waitForPermit(this.#rate);
+  }
+
+  /** Returns whether the limits of the group let the job start at this time of the store, once `mayStart` has agreed. */
+  isOpenAt(nowMs: number): boolean {
+    return this.#lane.group.closedUntilMs <= nowMs && nowMs <= this.#startByMs;
   }
 
   freeSlot(): void {
     if (this.isOrdered) {
       this.#ending = Promise.withResolvers();
-      const ending = Promise.all([this.mayStart(), this.#ending.promise]).then((areGone) => {
+      const ending = Promise.all([this.#previous ?? true, this.#ending.promise]).then((areGone) => {
         if (this.#lane.ending === ending) this.#lane.ending = undefined;
         return areGone.every(Boolean);
       });
@@ -46,9 +57,22 @@ export class LaneTurn implements Turn {
   }
 
   leave(outcome: Outcome): void {
+    this.#endClaim();
     this.#ending?.resolve(outcome === 'gone');
     this.#lane.leave(this.job.key, outcome);
     this.#change();
+  }
+
+  async #waitForPermit(rate: Rate): Promise<boolean> {
+    if ((await this.#previous) === false) return false;
+    this.#startByMs = await this.#lane.group.window.take(rate, () => this.#endClaim());
+    this.#onChange(undefined);
+    return this.#startByMs > 0;
+  }
+
+  #endClaim(): void {
+    if (this.#rate !== undefined) this.#lane.group.window.claims -= 1;
+    this.#rate = undefined;
   }
 
   #change(): void {

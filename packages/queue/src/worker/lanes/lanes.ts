@@ -2,15 +2,22 @@
  * All lanes that have marks, as one worker knows them. Each lane is in one of these states, and `#review` moves it after every change.
  *
  * - _Asleep:_ no mark is due, and a timer may wait for one.
- * - _Blocked:_ the lane is due, but its group has no slot for it.
+ * - _Blocked:_ the lane is due, but its group has no slot for it, is paused, or waits for a time that a rate or a `RateLimitError` sets.
  * - _Waiting:_ the lane waits in its band for a turn.
  * - _Reading:_ its turn has come, and it has no job in memory.
  *
  * A lane is forgotten once it has no mark and is not open. So memory grows with the groups that have jobs, and not with the jobs.
  */
-import { markPrefix, placementOf, slotPrefix } from '../../stored/lanes.js';
-import { laneOf, type Mark, withoutLane } from '../../stored/layout.js';
-import { unlessFull } from '../../stored/tables.js';
+import {
+  groupIn,
+  markPrefix,
+  placementOf,
+  prefixOfGroup,
+  slotPrefix,
+  startsKey,
+} from '../../stored/lanes.js';
+import { laneOf, type Mark, type Starts, withoutLane } from '../../stored/layout.js';
+import { type Entry, unlessFull } from '../../stored/tables.js';
 import { Sleeper } from '../sleeper.js';
 import { Band, moveTo, type Standing } from './band.js';
 import type { LaneContext } from './context.js';
@@ -21,10 +28,9 @@ import { LaneTurn } from './lane-turn.js';
 import type { Slot } from './slot.js';
 import { Timing } from './timing.js';
 
-export interface LanesOptions extends Omit<LaneContext, 'timing'> {
+export interface LanesOptions extends Omit<LaneContext, 'pauses' | 'timing'> {
   /** Is called when a lane may have a job to start. */
   readonly wake: () => void;
-  readonly report: (error: unknown) => void;
 }
 
 type LaneGroup = Group<Lane>;
@@ -34,6 +40,9 @@ const tendEveryMs = 25;
 
 /** The timers of the lanes are set again if the store's time is corrected by more than this. */
 const correctionMs = 100;
+
+/** A group that waits for a time is reviewed this often, because the function that gives its rate may change its answer. */
+const blockedMsMax = 10_000;
 
 export class Lanes {
   /** The bands, the highest priority first. That of priority 0 always exists, because the plain jobs take their turns there. */
@@ -52,13 +61,19 @@ export class Lanes {
   constructor(options: LanesOptions) {
     const timing = new Timing(options.roster);
     this.#options = options;
-    this.#context = { ...options, timing, tidy: (lane, writing) => this.#tidy(lane, writing) };
     this.#pauses = new Sleeper(options.tables.ports);
+    this.#context = {
+      ...options,
+      timing,
+      pauses: this.#pauses,
+      tidy: (lane, writing) => this.#tidy(lane, writing),
+    };
     this.bands = [new Band(0, timing)];
   }
 
-  /** Takes a change of a mark or a slot. The value of a key that is gone is `undefined`. */
-  notice(key: string, value: unknown): void {
+  /** Takes a change of a mark, a slot or the starts of a group. The entry of a key that is gone is `undefined`. */
+  notice(key: string, entry: Entry<unknown> | undefined): void {
+    const value = entry?.value;
     if (key.startsWith(markPrefix)) this.#noticeMark(key.slice(markPrefix.length), value as Mark | undefined);
     else if (key.startsWith(slotPrefix)) {
       // The name of a slot has the form of that of a lane.
@@ -66,13 +81,23 @@ export class Lanes {
       const group = this.#groupOf(name);
       group.noticeSlot(Number(name.slice(group.prefix.length)), value as string | undefined);
       this.#reviewGroup(group);
+    } else if (key.startsWith(`${startsKey}:`)) {
+      const group = this.#groupOf(prefixOfGroup(groupIn(key)!));
+      group.window.notice(entry as Entry<Starts[]> | undefined);
+      this.#reviewGroup(group);
     }
   }
 
-  /** A new watch does not report the slots that were released before it. */
-  forgetSlots(): void {
+  /** Is called when the pause of a group, or its wait after a `RateLimitError`, has changed. */
+  review(name: string): void {
+    const group = this.#groups.get(prefixOfGroup(name));
+    if (group !== undefined) this.#reviewGroup(group);
+  }
+
+  /** A new watch does not report the keys that were deleted before it. */
+  forgetWatched(): void {
     for (const group of this.#groups.values()) {
-      group.forgetHolders();
+      group.forgetWatched();
       this.#reviewGroup(group);
     }
   }
@@ -158,8 +183,13 @@ export class Lanes {
   #review(lane: Lane): void {
     if (lane.isReading) return;
     const { tables, wake } = this.#options;
-    const { group, dueMs } = lane;
+    const { group } = lane;
     const nowMs = tables.time.nowMs();
+    const opensMs = lane.dueMs <= nowMs ? group.opensAtMs(lane, nowMs) : 0;
+    const dueMs = Math.max(
+      lane.dueMs,
+      opensMs < Infinity ? Math.min(opensMs, nowMs + blockedMsMax) : opensMs,
+    );
     lane.cancelTimer?.();
     lane.cancelTimer = undefined;
     if (dueMs <= nowMs && group.hasRoomFor(lane, nowMs)) {

@@ -10,6 +10,7 @@ const readMsMax = 250;
 export class Timing {
   readonly #roster: Roster;
   #readMs = 0;
+  #writeMs: number | undefined;
 
   constructor(roster: Roster) {
     this.#roster = roster;
@@ -17,6 +18,15 @@ export class Timing {
 
   noteRead(durationMs: number): void {
     this.#readMs += (Math.min(durationMs, readMsMax) - this.#readMs) * readWeight;
+  }
+
+  noteWrite(durationMs: number): void {
+    this.#writeMs = this.writeMs + (Math.min(durationMs, readMsMax) - this.writeMs) * readWeight;
+  }
+
+  /** About how long a conditional write takes. */
+  get writeMs(): number {
+    return this.#writeMs ?? this.#latencyMs;
   }
 
   /** An idle worker leaves a lane to the worker before it for this long. */
