@@ -28,6 +28,8 @@ export interface EditorState {
   readonly explanation?: Explanation | Error | undefined;
   /** The number of the user's requests that are not answered yet. */
   readonly pending: number;
+  /** The user's last write, if it was refused although it named the newest version that the page knew. */
+  readonly outrun?: 'overwrite' | 'delete' | undefined;
   /** The outcome of the user's last request. */
   readonly outcome?: string | Error | undefined;
   /** Says why `stored` is missing or may be out of date. */
@@ -53,9 +55,13 @@ export interface EditorListener {
 }
 
 interface WriteKind extends Readonly<Record<'done' | 'refused', string>> {
+  /** Is set if the user may repeat this write for any version, once another client has been faster. */
+  readonly outrun?: EditorState['outrun'];
   /** Returns whether the key looks as if this write had taken effect. */
   readonly isAsWanted: (stored: ValueView) => boolean;
 }
+
+const anyVersion = '*';
 
 /** A large value takes longer to travel than other answers, so it gets the node's own limit for a request. */
 const valueTimeoutMs = 30_000;
@@ -71,7 +77,7 @@ export class KeyEditor {
   #awaitsKey: boolean;
   #isFollowing = false;
   #explanationsAsked = 0;
-  /** The version of the last value that was shown. It stays when the key expires or is deleted. */
+  /** The version of the last value that was shown. It stays when the key expires or another client deletes it, until a look-up. */
   #lastVersion: string | undefined;
   readonly #pendingWrites = new Set<{ ifVersion: string | undefined; readonly hasDraft: boolean }>();
 
@@ -117,10 +123,18 @@ export class KeyEditor {
     return editor;
   }
 
+  /** Returns a new editor for the key. It keeps the chosen format and expiry, unless a write has taken that expiry. */
+  successor(key: KeyText): KeyEditor {
+    const editor = new KeyEditor(key, this.#listener);
+    editor.#encoding = this.#encoding;
+    if (!this.isWriting) editor.state = { ...editor.state, expiry: this.state.expiry };
+    return editor;
+  }
+
   /** Moves the text and the expiry of another key's editor here. */
   takeOver(other: KeyEditor): void {
     this.edit(other.shown);
-    this.chooseExpiry(other.state.expiry);
+    this.chooseExpiry(other.state.expiry ?? this.state.expiry);
     other.discard();
   }
 
@@ -154,6 +168,7 @@ export class KeyEditor {
 
   lookUp(): void {
     this.#run(async () => {
+      this.#lastVersion = undefined;
       // The copies come first, because a read repairs them.
       await this.#explain();
       try {
@@ -203,7 +218,13 @@ export class KeyEditor {
 
   /** Puts the draft over the version that the conflict shows. */
   overwrite(): void {
-    this.#put(this.state.stored?.version);
+    this.#put(this.state.stored?.version, 'overwrite');
+  }
+
+  /** Repeats the write that was outrun, for any version. No user is fast enough to name the version of a busy key. */
+  force(): void {
+    if (this.state.outrun === 'delete') this.#delete(anyVersion);
+    else this.#put(anyVersion);
   }
 
   /**
@@ -219,18 +240,21 @@ export class KeyEditor {
         if (this.state.stored?.found === true)
           throw new Error('Not deleted. Check the value of the key first.');
       });
-    } else if (confirm()) {
-      this.#write(
-        version,
-        { done: 'Deleted.', refused: 'Not deleted', isAsWanted: ({ found }) => !found },
-        (ifVersion = version) => request('delete', { ...this.key, ifVersion } satisfies DeleteRequest),
-      );
-    }
+    } else if (confirm()) this.#delete(version);
   }
 
-  #put(version: string | undefined): void {
+  #delete(version: string): void {
+    this.#write(
+      version,
+      { done: 'Deleted.', refused: 'Not deleted', outrun: 'delete', isAsWanted: ({ found }) => !found },
+      (ifVersion = version) => request('delete', { ...this.key, ifVersion } satisfies DeleteRequest),
+    );
+  }
+
+  #put(version: string | undefined, outrun?: 'overwrite'): void {
     const { draft, expiry } = this.state;
-    const ttlMs = expiry && expiry.unitMs * Number(expiry.amount);
+    // JSON has no infinity, and the node says what the longest expiry is.
+    const ttlMs = expiry && Math.min(expiry.unitMs * Number(expiry.amount), Number.MAX_SAFE_INTEGER);
     // A value that was not edited stays on the node, so it cannot change or be cut on its way.
     const value = draft && { text: draft.text, encoding: draft.encoding };
     const isAsWanted = (stored: ValueView): boolean =>
@@ -238,7 +262,7 @@ export class KeyEditor {
       stored.found &&
       mayBeSameValue(value, stored) &&
       (ttlMs === undefined || (ttlMs === 0) === (stored.expiresAtMs === 0));
-    this.#write(version, { done: 'Stored.', refused: 'Not stored', isAsWanted }, (ifVersion) => {
+    this.#write(version, { done: 'Stored.', refused: 'Not stored', outrun, isAsWanted }, (ifVersion) => {
       const empty = ifVersion === undefined ? { text: '' } : undefined;
       return request(
         'put',
@@ -250,7 +274,7 @@ export class KeyEditor {
 
   #write(
     version: string | undefined,
-    { isAsWanted, ...words }: WriteKind,
+    { isAsWanted, outrun, ...words }: WriteKind,
     send: (ifVersion: string | undefined) => Promise<WriteResult>,
   ): void {
     const sent = this.state;
@@ -259,13 +283,20 @@ export class KeyEditor {
     this.#run(async () => {
       const { ifVersion } = write;
       try {
-        const { isApplied, stored } = await send(ifVersion);
+        const obstacle = await this.#obstacleTo(ifVersion);
+        const { isApplied, stored } = obstacle
+          ? { isApplied: false, stored: obstacle }
+          : await send(ifVersion);
         this.#set({ stored });
         void this.#explain();
         // A browser sends a request again if its connection breaks, and the second one then finds the work of the first.
-        if (!isApplied && ifVersion !== stored.version && isAsWanted(stored))
+        if (!isApplied && obstacle === undefined && ifVersion !== stored.version && isAsWanted(stored))
           throw new UnknownOutcome(`The key ${changeOf(ifVersion, stored)}.`);
-        if (!isApplied) throw new Error(`${words.refused}, because the key ${changeOf(ifVersion, stored)}.`);
+        if (!isApplied) {
+          this.#set({ outrun: stored.found ? outrun : undefined });
+          throw new Error(`${words.refused}, because the key ${changeOf(ifVersion, stored)}.`);
+        }
+        this.#lastVersion = stored.version;
         this.#continueFrom(stored.version, ifVersion, sent);
         this.#set({ outcome: words.done });
       } catch (error) {
@@ -275,6 +306,14 @@ export class KeyEditor {
         this.#pendingWrites.delete(write);
       }
     });
+  }
+
+  /** Returns what the key holds if that rules the write out. Such a write is never sent, so it certainly has no effect. */
+  async #obstacleTo(ifVersion: string | undefined): Promise<ValueView | undefined> {
+    const body: ValueRequest = { ...this.key, extent: 'start' };
+    const stored = await request<ValueView>('get', body).catch(() => undefined);
+    const isMet = ifVersion === anyVersion ? stored?.found : stored?.version === ifVersion;
+    return isMet === true ? undefined : stored;
   }
 
   /** The user's own write is no conflict for what they have typed or pressed while it was in flight. */
@@ -316,7 +355,9 @@ export class KeyEditor {
   #set(change: Partial<EditorState>): void {
     const stored =
       change.stored === undefined ? this.state.stored : inEncoding(change.stored, this.#encoding);
-    this.state = { ...this.state, ...change, stored };
+    // The offer to force a write belongs to the outcome that it follows.
+    const outrun = 'outcome' in change && change.outcome === undefined ? undefined : this.state.outrun;
+    this.state = { ...this.state, outrun, ...change, stored };
     this.#lastVersion = change.stored?.version ?? this.#lastVersion;
     this.#listener.onChange();
   }

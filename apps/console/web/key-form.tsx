@@ -1,7 +1,8 @@
 import type { ComponentChildren } from 'preact';
+import { useMemo } from 'preact/hooks';
 
 import type { KeyText } from '../src/api.js';
-import { insertedBy, insertEscaped } from './pasting.ts';
+import { insertedBy, insertEscaped, PasteHistory } from './pasting.ts';
 
 interface KeyFormProps {
   readonly label: string;
@@ -20,11 +21,19 @@ const fragile = /[\p{Cc}\ufeff]/gu;
 /** Takes a key or a prefix, as it is or with the escapes that the list shows. */
 export function KeyForm({ label, value, isRequired = false, onChange, onSubmit, children }: KeyFormProps) {
   const { key, isEscaped = false } = value;
+  const pastes = useMemo(() => new PasteHistory<KeyText>((each) => each.key), []);
+  const onKeyDown = (event: Parameters<typeof pastes.travel>[0]): void => {
+    const reached = pastes.travel(event);
+    if (reached !== undefined) onChange(reached);
+  };
   const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
     // A key that is copied from a terminal or a table brings its line end along, which the browser leaves out.
     if (/^[^\p{Cc}\ufeff]+\r?\n$/u.test(insertedBy(event))) return;
     const text = insertEscaped(event, fragile, isEscaped);
-    if (text !== undefined) onChange({ key: text, isEscaped: true });
+    if (text === undefined) return;
+    const after = { key: text, isEscaped: true };
+    pastes.add({ before: { key, isEscaped }, after });
+    onChange(after);
   };
   const submit = (event: SubmitEvent): void => {
     event.preventDefault();
@@ -38,6 +47,7 @@ export function KeyForm({ label, value, isRequired = false, onChange, onSubmit, 
           <input
             value={key}
             onInput={(event) => onChange({ key: event.currentTarget.value })}
+            onKeyDown={onKeyDown}
             onPaste={onInsert}
             onBeforeInput={onInsert}
             required={isRequired}

@@ -3,10 +3,11 @@ import { useEffect, useLayoutEffect, useRef } from 'preact/hooks';
 import type { KeyText, UserView } from '../src/api.js';
 import type { KeyEditor } from './key-editor.ts';
 import { KeyForm } from './key-form.tsx';
-import { Conflict, Copies, Outcome } from './key-result.tsx';
+import { Conflict, Copies, Force, Outcome } from './key-result.tsx';
 import { mayEdit } from './permissions.ts';
 import { UnknownOutcome } from './request.ts';
 import type { Editing } from './use-editor.ts';
+import { useKeptFocus } from './use-kept-focus.ts';
 import { ExpiryField, ValueField } from './value-fields.tsx';
 
 interface KeyPanelProps extends Editing {
@@ -16,7 +17,7 @@ interface KeyPanelProps extends Editing {
 
 export function KeyPanel({ user, onPartition, ...editing }: KeyPanelProps) {
   const { editor, openings } = editing;
-  const panel = useRef<HTMLElement>(null);
+  const panel = useKeptFocus<HTMLElement>();
   const { explanation } = editor.state;
   const isEditable = mayEdit(user, editor.key);
 
@@ -116,7 +117,9 @@ function UnsavedTexts({
 function ValueForm({ editor, isEditable }: { readonly editor: KeyEditor; readonly isEditable: boolean }) {
   const onSubmit = (event: SubmitEvent): void => {
     event.preventDefault();
-    if (event.submitter?.getAttribute('value') === 'overwrite') editor.overwrite();
+    const way = event.submitter?.getAttribute('value');
+    if (way === 'overwrite') editor.overwrite();
+    else if (way === 'force') editor.force();
     else editor.put();
   };
   const onDelete = (): void =>
@@ -145,6 +148,7 @@ function ValueForm({ editor, isEditable }: { readonly editor: KeyEditor; readonl
       <div role="status" class="stack">
         <Outcome {...editor.state} />
         {isEditable && editor.hasConflict && <Conflict editor={editor} />}
+        {isEditable && <Force {...editor.state} />}
       </div>
     </form>
   );

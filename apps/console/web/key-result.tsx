@@ -47,6 +47,18 @@ export function Conflict({ editor }: { readonly editor: KeyEditor }) {
   );
 }
 
+/** Offers to repeat a write that another client has outrun. */
+export function Force({ outrun }: EditorState) {
+  if (outrun === undefined) return null;
+  return (
+    <p>
+      <button value="force" class="bad" formNoValidate={outrun === 'delete'}>
+        {outrun === 'delete' ? 'Delete' : 'Overwrite'} whatever it holds
+      </button>
+    </p>
+  );
+}
+
 export function Copies({ explanation }: { readonly explanation: Explanation | Error }) {
   if (explanation instanceof Error)
     return <p class="muted">Its copies are not shown. {explanation.message}</p>;

@@ -32,3 +32,44 @@ export function insertEscaped(
   field.setSelectionRange(head.length, head.length);
   return field.value;
 }
+
+/** A field's text with its encoding, before and after an insertion or its undoing. */
+interface Step<Text> {
+  readonly before: Text;
+  readonly after: Text;
+}
+
+/**
+ * Undoes and redoes the insertions of `insertEscaped`, which the browser's own history does not know. That history could
+ * not do it anyway, because the encoding has to go back with the text.
+ */
+export class PasteHistory<Text> {
+  readonly #done: Step<Text>[] = [];
+  readonly #undone: Step<Text>[] = [];
+  readonly #textOf: (text: Text) => string;
+
+  constructor(textOf: (text: Text) => string) {
+    this.#textOf = textOf;
+  }
+
+  add(step: Step<Text>): void {
+    this.#done.push(step);
+    this.#undone.length = 0;
+  }
+
+  /** Returns the text to which the pressed keys lead. It returns undefined for other keys, and while there is typing for the browser to undo. */
+  travel(event: KeyboardEvent & { readonly currentTarget: Field }): Text | undefined {
+    // A keyboard without Latin letters has its shortcuts at the places of an American one.
+    const letter = /^[a-z]$/i.test(event.key) ? event.key.toUpperCase() : event.code.replace('Key', '');
+    if (!(event.ctrlKey || event.metaKey) || event.altKey || (letter !== 'Z' && letter !== 'Y'))
+      return undefined;
+    const isUndo = letter === 'Z' && !event.shiftKey;
+    const [from, to] = isUndo ? [this.#done, this.#undone] : [this.#undone, this.#done];
+    const step = from.at(-1);
+    if (step === undefined || this.#textOf(step.after) !== event.currentTarget.value) return undefined;
+    event.preventDefault();
+    from.pop();
+    to.push({ before: step.after, after: step.before });
+    return step.before;
+  }
+}

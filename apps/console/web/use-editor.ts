@@ -70,7 +70,7 @@ export function useEditor(user: UserView | undefined): Editing {
       const known = editorOf(typed, last);
       if (renamed !== undefined && (known === undefined || last.editor.hasUnsavedText))
         return { ...last, typed, editor: renamed };
-      return { ...switched(last, known ?? new KeyEditor(typed, listener)), typed };
+      return { ...switched(last, known ?? last.editor.successor(typed)), typed };
     });
 
   useLayoutEffect(

@@ -1,10 +1,10 @@
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
-import type { Encoding, ValueView } from '../src/api.js';
+import type { Encoding, ValueText, ValueView } from '../src/api.js';
 import { fragile } from '../src/value-text.ts';
 import { formatBytes, formatTime } from './format.ts';
 import type { KeyEditor } from './key-editor.ts';
-import { insertedBy, insertEscaped } from './pasting.ts';
+import { insertedBy, insertEscaped, PasteHistory } from './pasting.ts';
 
 interface FieldProps {
   readonly editor: KeyEditor;
@@ -28,6 +28,11 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
   useLayoutEffect(() => {
     if (!isEscapedDraft) setPaste(undefined);
   }, [editor, isEscapedDraft]);
+  const pastes = useMemo(() => new PasteHistory<ValueText>((each) => each.text), [editor]);
+  const onKeyDown = (event: Parameters<typeof pastes.travel>[0]): void => {
+    const reached = pastes.travel(event);
+    if (reached !== undefined) editor.edit(reached);
+  };
   const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
     // Base64 ignores line ends, and is refused if it has other hidden characters.
     if (encoding === 'base64') return;
@@ -35,7 +40,9 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
     const keepsBackslashes = paste === 'escaped' && event.type === 'paste';
     const escaped = insertEscaped(event, fragile, encoding === 'escaped', keepsBackslashes);
     if (escaped !== undefined) {
-      editor.edit({ text: escaped, encoding: 'escaped' });
+      const after = { text: escaped, encoding: 'escaped' } as const;
+      pastes.add({ before: editor.shown, after });
+      editor.edit(after);
       setPaste('escaped');
     } else if (encoding === 'escaped' && /\\.|.\\/s.test(insertedBy(event))) setPaste('backslashes');
   };
@@ -46,6 +53,7 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
         <textarea
           value={text}
           onInput={(event) => editor.edit({ text: event.currentTarget.value, encoding })}
+          onKeyDown={onKeyDown}
           onPaste={onInsert}
           onBeforeInput={onInsert}
           readOnly={isCut || !isEditable}

@@ -88,6 +88,7 @@ describeConsole("the console's editor", (site) => {
     await saveScreenshot(page, 'editor-large-phone');
     await click(page, 'Load all');
     await holds(page, value);
+    await hasFocus(page);
     await valueField(page).press('Control+End');
     await page.keyboard.type('end');
     await put(page);
@@ -112,6 +113,73 @@ describeConsole("the console's editor", (site) => {
     expect(await client.getEntry('brief')).toEqual({ value: 'second', version: expect.anything() });
   });
 
+  it('keeps the chosen expiry and format when the name of the key is corrected', async () => {
+    const page = await visit();
+    await lookUp(page, 'sesion');
+    await page.getByLabel('Expiry').selectOption('In hours');
+    await page.getByLabel('Format').selectOption('Base64');
+    await keyField(page).clear();
+    await keyField(page).pressSequentially('session');
+    await valueField(page).fill('aGk=');
+    await put(page);
+    const { value, expiresAtMs } = (await site.client().getEntry('session'))!;
+    expect([value, Math.round((expiresAtMs! - Date.now()) / hourMs)]).toEqual(['hi', 1]);
+    await keyField(page).fill('next');
+    expect(await page.getByLabel('Expiry').inputValue()).toBe('keep');
+  });
+
+  it('says that an expiry is too long', async () => {
+    const page = await visit();
+    await keyField(page).fill('eternal');
+    await page.getByLabel('Expiry').selectOption('In days');
+    for (const days of ['200000', '999999999999', '1e305']) {
+      await page.getByLabel('How many').fill(days);
+      await click(page, 'Put');
+      await refuses(page, 'the expiry is too long: the limit is 101,806 days');
+    }
+  });
+
+  it('overwrites and deletes a key that changes before every write, once the user insists', async () => {
+    const client = site.client();
+    const change = () => client.put('busy', 'theirs', { ttlMs: hourMs });
+    await change();
+    const page = await visit();
+    await page.route(/api\/(put|delete)$/, (route) => change().then(() => route.fallback()));
+    await lookUp(page, 'busy');
+    await valueField(page).fill('mine');
+    for (const button of ['Put', 'Overwrite with my text']) {
+      await click(page, button);
+      await refuses(page, 'Not stored, because the key has changed meanwhile.');
+    }
+    await saveScreenshot(page, 'editor-busy');
+    await click(page, 'Overwrite whatever it holds');
+    await shows(page, /^Stored\.$/);
+    expect(await client.getEntry('busy')).toMatchObject({ value: 'mine', expiresAtMs: expect.any(Number) });
+
+    page.once('dialog', (dialog) => void dialog.accept());
+    await click(page, 'Delete');
+    await refuses(page, 'Not deleted, because the key has changed meanwhile.');
+    await click(page, 'Delete whatever it holds');
+    await shows(page, /^Deleted\.$/);
+    expect(await client.get('busy')).toBeUndefined();
+  });
+
+  it('puts an empty value after its own delete, and after a look-up that finds nothing', async () => {
+    const client = site.client();
+    await client.put('emptied', 'old');
+    const page = await visit();
+    await lookUp(page, 'emptied');
+    page.once('dialog', (dialog) => void dialog.accept());
+    await click(page, 'Delete');
+    await shows(page, /^Deleted\.$/);
+    await put(page);
+    expect((await client.delete('emptied')).previous).toBe('');
+    await click(page, 'Look up');
+    await shows(page, 'Not found.');
+    await put(page);
+    expect(await client.get('emptied')).toBe('');
+  });
+
   it("follows a key, and keeps both the user's text and another's change in a conflict", async () => {
     const client = site.client();
     const page = await visit();
@@ -134,6 +202,7 @@ describeConsole("the console's editor", (site) => {
     await click(page, 'Overwrite with my text');
     await shows(page, /^Stored\.$/);
     expect(await client.get('shared')).toBe('mine');
+    await hasFocus(page);
 
     await valueField(page).fill('mine again');
     await client.delete('shared');
@@ -240,7 +309,7 @@ describeConsole("the console's editor", (site) => {
     await page.reload();
     await showsFirstKey();
     expect(await page.getByLabel('Prefix').inputValue()).toBe(prefix);
-    expect(new Set(asked)).toEqual(new Set(['', '?theme=dark']));
+    expect(new Set(asked)).toEqual(new Set(['']));
     expect(await page.locator('img').count()).toBe(0);
   });
 
@@ -315,6 +384,8 @@ describeConsole("the console's editor", (site) => {
     await holds(page, 'mine');
   });
 });
+
+const hasFocus = (page: Page) => page.locator('.editor:focus').waitFor();
 
 async function refuses(page: Page, reason: string): Promise<void> {
   await page.getByText('Asking…').waitFor({ state: 'hidden' });

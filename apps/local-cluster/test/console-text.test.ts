@@ -53,6 +53,32 @@ describeConsole("the user's text in the console", (site) => {
     expect(await site.client().get('two\r\nlines')).toBe('a\\x0d\nb\n');
   });
 
+  it('undoes and redoes a paste with CRLF, together with the escapes that it has brought', async () => {
+    const page = await visit(withClipboard);
+    await keyField(page).fill('undone');
+    await paste(keyField(page), 'two\r\nlines');
+    await page.keyboard.press('Control+z');
+    expect([await keyField(page).inputValue(), await page.getByLabel('Escaped key').isChecked()]).toEqual([
+      'undone',
+      false,
+    ]);
+    await valueField(page).fill('C:\\');
+    await paste(valueField(page), 'a\r\n');
+    const pasted = 'C:\\\\a\\x0d\n';
+    await page.keyboard.type('b');
+    for (const [keys, text] of [
+      ['Control+z', pasted],
+      ['Control+z', 'C:\\'],
+      ['Control+Shift+z', pasted],
+      ['Control+z', 'C:\\'],
+    ] as const) {
+      await page.keyboard.press(keys);
+      await holds(page, text);
+    }
+    await put(page);
+    expect(await site.client().get('undone')).toBe('C:\\');
+  });
+
   it.each(['\n', '\r\n'])('finds a key that was copied with its line end %j', async (end) => {
     await site.client().put('copied', 'found');
     const page = await visit(withClipboard);
@@ -234,9 +260,23 @@ describeConsole("the user's text in the console", (site) => {
     await shows(page, 'Your text for "unconfirmed" may or may not be stored.');
   });
 
-  it('says that a put was not stored if the key has its value, but not its expiry', async () => {
-    await site.client().put('lasting', 'on');
+  it('says that a put was not stored, even if the key had that very value before', async () => {
+    await site.client().put('equal', 'on');
     const page = await visit();
+    await keyField(page).fill('equal');
+    await valueField(page).fill('on');
+    await click(page, 'Put');
+    await shows(page, 'Not stored, because the key already has a value.');
+  });
+
+  it('says that a put was not stored if the key has got its value, but not its expiry', async () => {
+    const page = await visit();
+    await page.route('**/api/put', (route) =>
+      site
+        .client()
+        .put('lasting', 'on')
+        .then(() => route.fallback()),
+    );
     await keyField(page).fill('lasting');
     await valueField(page).fill('on');
     await page.getByLabel('Expiry').selectOption('In hours');

@@ -4,6 +4,7 @@ import { TextDecoder } from 'node:util';
 import { valueFrom, type ValueText } from '@kv/console';
 import { KvError } from '@kv/errors';
 import type { Version } from '@kv/proto';
+import { ttlMsMax } from '@kv/replication';
 
 import { asBuffer } from '../messages/wire-bytes.js';
 
@@ -17,7 +18,7 @@ export function fieldsOf(body: Buffer): Fields {
   }
 }
 
-function textIn(fields: Fields, name: string): string {
+export function textIn(fields: Fields, name: string): string {
   const text = fields[name];
   // Half of a surrogate pair would be stored as another character.
   if (typeof text !== 'string' || /\p{Surrogate}/u.test(text)) throw expected(name, 'text');
@@ -44,15 +45,21 @@ export function valueIn(fields: Fields): Buffer {
   return bytesOf({ text: textIn(fields, 'text'), encoding }, 'value');
 }
 
-export function ifVersionIn(fields: Fields): Version {
+/** Returns the condition of a write that needs the key to exist. */
+export function conditionIn(fields: Fields): { readonly ifVersion?: Version; readonly ifPresent?: true } {
+  if (fields['ifVersion'] === '*') return { ifPresent: true };
   const [, timestamp, node] = /^(\d{1,16})-(\d{1,10})$/.exec(textIn(fields, 'ifVersion')) ?? [];
   const version = { timestamp: Number(timestamp), node: Number(node) };
   if (!Number.isSafeInteger(version.timestamp) || version.node >= 2 ** 32)
     throw expected('ifVersion', 'a version');
-  return version;
+  return { ifVersion: version };
 }
 
 export function ttlMsIn({ ttlMs }: Fields): number | undefined {
+  if (typeof ttlMs === 'number' && ttlMs > ttlMsMax) {
+    const days = Math.floor(ttlMsMax / 86_400_000).toLocaleString('en');
+    throw new KvError('invalid-argument', `the expiry is too long: the limit is ${days} days`);
+  }
   if (ttlMs !== undefined && !Number.isSafeInteger(ttlMs)) throw expected('ttlMs', 'a whole number');
   return ttlMs as number | undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * The console's work on keys. It calls the services that gRPC calls, so the same rights and limits apply.
- * Every write is conditional, so that it replaces only what the console's user has seen.
+ * Every write is conditional, so that it replaces only what the console's user has seen, unless that user asks for any version.
  */
 import type { Action } from '@kv/access';
 import { type Explanation, valueText, type ValueView, type WriteResult } from '@kv/console';
@@ -17,7 +17,7 @@ import {
 import { consoleValueBytesMax } from '../limits.js';
 import { runOperation } from '../server/single-call.js';
 import type { CallContext, KvService, NodeServices } from '../transport.js';
-import { type Fields, fieldsOf, ifVersionIn, keyIn, ttlMsIn, valueIn } from './fields.js';
+import { conditionIn, type Fields, fieldsOf, keyIn, ttlMsIn, valueIn } from './fields.js';
 import { json, type Route, type Routes, unmetered } from './http.js';
 
 export function keyRoutes({ kv, cluster }: NodeServices): Routes {
@@ -32,7 +32,7 @@ export function keyRoutes({ kv, cluster }: NodeServices): Routes {
     ),
     '/api/put': post('putIf', (fields, context) => put(kv, fields, context)),
     '/api/delete': post('deleteIf', async (fields, context): Promise<WriteResult> => {
-      const request = { key: keyIn(fields), ifVersion: ifVersionIn(fields), omitPrevious: true };
+      const request = { key: keyIn(fields), ...conditionIn(fields), omitPrevious: true };
       const { applied, found } = await runOperation(kv, 'deleteIf', DeleteIfRequest.create(request), context);
       return { isApplied: applied, stored: valueView(applied ? undefined : found) };
     }),
@@ -54,9 +54,10 @@ export function post(
 async function put(kv: KvService, fields: Fields, context: CallContext): Promise<WriteResult> {
   const key = keyIn(fields);
   const ttlMs = ttlMsIn(fields);
-  const ifVersion = fields['ifVersion'] === undefined ? undefined : ifVersionIn(fields);
-  const ifAbsent = ifVersion === undefined;
-  const isEdited = ifAbsent || fields['text'] !== undefined;
+  const ifAbsent = fields['ifVersion'] === undefined;
+  const condition = ifAbsent ? {} : conditionIn(fields);
+  const { ifVersion } = condition;
+  const isEdited = ifVersion === undefined || fields['text'] !== undefined;
   let value: Buffer;
   if (isEdited) value = valueIn(fields);
   else {
@@ -66,7 +67,7 @@ async function put(kv: KvService, fields: Fields, context: CallContext): Promise
     value = entry.value;
   }
   const keepTtl = !ifAbsent && ttlMs === undefined;
-  const request = PutIfRequest.create({ key, value, ifAbsent, ifVersion, keepTtl, ttlMs: ttlMs ?? 0 });
+  const request = PutIfRequest.create({ key, value, ifAbsent, ...condition, keepTtl, ttlMs: ttlMs ?? 0 });
   const { applied, version, found } = await runOperation(kv, 'putIf', request, context);
   if (!applied) return { isApplied: false, stored: valueView(found) };
   const newExpiryMs = request.ttlMs === 0 ? 0 : writtenAtMs(version!) + request.ttlMs;
