@@ -30,6 +30,7 @@ const vitals = {
   clock: 'ok',
   eventLoopDelayMs: 0,
   membersDown: [],
+  membersStarting: [],
   operations: [],
   latencyBoundsMs: [],
   repairPasses: 0,

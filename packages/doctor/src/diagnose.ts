@@ -10,14 +10,18 @@ import type { DoctorClient } from './ports.js';
 import { isOfCluster, mayBeAsked } from './statuses.js';
 import { largestPrefixFindings } from './usage-findings.js';
 
-export interface DiagnosisPorts {
+/** These ports read keys, under the permissions of the user. */
+export interface KeyPorts {
+  /** Without this port, the largest prefixes are not named when memory is short. */
+  readonly usage?: (() => Promise<UsageResponse | undefined> | undefined) | undefined;
+  /** Returns the findings of the job queues. It is called only if most members answer. */
+  readonly queues?: (() => Promise<readonly Finding[]>) | undefined;
+}
+
+export interface DiagnosisPorts extends KeyPorts {
   readonly client: DoctorClient;
   /** The endpoints that the client was given. */
   readonly endpoints: readonly string[];
-  /** Without this port, the largest prefixes are not named when memory is short. */
-  readonly usage?: (() => Promise<UsageResponse> | undefined) | undefined;
-  /** Returns the findings of the job queues. It is called only if most members answer. */
-  readonly queues?: (() => Promise<readonly Finding[]>) | undefined;
   readonly nowMs: () => number;
   readonly signal?: AbortSignal | undefined;
 }
@@ -55,16 +59,24 @@ export async function diagnose(ports: DiagnosisPorts): Promise<Finding[]> {
   }
   const isMember = (node: Examined): boolean =>
     own.includes(node) && cluster.members.some(({ id }) => id === node.status.id);
+  return [
+    ...examined.filter((node) => !isMember(node)).map((node) => strangerFinding(cluster, node)),
+    ...findingsOf(cluster, nodes, silent),
+    ...(await keyFindings(nodes, silent, ports)),
+  ].sort((a, b) => a.severity.localeCompare(b.severity));
+}
+
+/** Returns the warnings that depend on which keys the user may read. */
+export async function keyFindings(
+  nodes: readonly Examined[],
+  silent: readonly Silent[],
+  ports: KeyPorts,
+): Promise<Finding[]> {
   const isShort = ports.usage !== undefined && nodes.some(({ status }) => isShortOfMemory(status));
   // The other findings hold without it, and the user may have no right to read.
   const usage = isShort ? await ports.usage()?.catch(() => undefined) : undefined;
   const queues = nodes.length > silent.length ? await ports.queues?.() : undefined;
-  return [
-    ...examined.filter((node) => !isMember(node)).map((node) => strangerFinding(cluster, node)),
-    ...findingsOf(cluster, nodes, silent),
-    ...(usage === undefined ? [] : largestPrefixFindings(usage)),
-    ...(queues ?? []),
-  ].sort((a, b) => a.severity.localeCompare(b.severity));
+  return [...(usage === undefined ? [] : largestPrefixFindings(usage)), ...(queues ?? [])];
 }
 
 async function examine(

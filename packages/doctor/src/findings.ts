@@ -4,6 +4,7 @@ import type { Cluster, Examined, Finding, Silent } from './finding.js';
 import { homeFindings } from './home-findings.js';
 import { memberFindings } from './member-findings.js';
 import { overfilledAmong } from './memory-findings.js';
+import { startingAmong } from './newcomers.js';
 import { nodeFindings } from './node-findings.js';
 import { placementFindings } from './placement-findings.js';
 import { quotaFindings } from './quota-findings.js';
@@ -19,13 +20,15 @@ export function findingsOf(
 ): Finding[] {
   if (!placementsByCluster.has(cluster)) placementsByCluster.set(cluster, [...placementFindings(cluster)]);
   const overfilled = overfilledAmong(cluster, nodes);
+  const starting = startingAmong(cluster, nodes);
+  const settled = nodes.filter(({ status }) => !starting.has(status.id));
   return [
     ...memberFindings(cluster, nodes, silent),
     ...changeFindings(cluster, nodes),
-    ...clusterFindings(nodes),
+    ...clusterFindings(settled),
     ...placementsByCluster.get(cluster)!,
     ...homeFindings(cluster, nodes),
-    ...nodes.flatMap((node) => [...nodeFindings(node, overfilled)]),
+    ...settled.flatMap((node) => [...nodeFindings(node, overfilled)]),
     ...quotaFindings(nodes),
   ].sort((a, b) => a.severity.localeCompare(b.severity));
 }

@@ -1,4 +1,4 @@
-export { diagnose, type DiagnosisPorts } from './diagnose.js';
+export { diagnose, type DiagnosisPorts, keyFindings, type KeyPorts } from './diagnose.js';
 export {
   type Cluster,
   type Examined,
@@ -11,4 +11,6 @@ export {
 export { findingsOf } from './findings.js';
 export { formatBytes, formatDuration, formatPercent, formatShare, formatTime, messageOf } from './format.js';
 export { isShortOfMemory } from './memory-findings.js';
+export { startingAmong } from './newcomers.js';
+export { queueFindings, type QueueSurvey, surveyQueues } from './queue-findings.js';
 export { type Answer, answerOf, ask, askMembers } from './statuses.js';

@@ -1,6 +1,15 @@
 import { judgeQuorums, type Quorums, standingOf } from '@kv/membership';
 
-import { type Cluster, type Examined, type Finding, problem, type Remedy, type Silent } from './finding.js';
+import {
+  type Cluster,
+  type Examined,
+  type Finding,
+  problem,
+  type Remedy,
+  type Silent,
+  warning,
+} from './finding.js';
+import { startingAmong } from './newcomers.js';
 
 /** Reports the members that are missing, and what that means for quorums. */
 export function* memberFindings(
@@ -17,7 +26,15 @@ export function* memberFindings(
   ).length;
   // Voters that are healing are not reported, because they recover within one probe.
   if (quorums.voters === 'lost' || count > 0) yield quorumFinding(quorums, count, silent);
+  const starting = startingAmong(cluster, nodes);
+  for (const id of starting)
+    yield warning(
+      `${id} is joining, and not all nodes reach it yet`,
+      'That takes a few seconds after its start. Start it if it does not run yet.',
+      [{ action: 'start', id }],
+    );
   for (const { id, reason } of silent) {
+    if (starting.has(id)) continue;
     const what = `${id} does not answer: ${reason}`;
     if (nodes.some(({ vitals }) => vitals?.membersDown.includes(id) === false)) {
       yield problem(

@@ -1,11 +1,17 @@
-import { diagnose } from '@kv/doctor';
+import { diagnose, type Finding, queueFindings, surveyQueues } from '@kv/doctor';
+import { Queue } from '@kv/queue';
 import type { Command } from 'commander';
 
-import type { Act } from '../command.js';
+import type { Act, CommandContext } from '../command.js';
 import { exitCodes } from '../exit-code.js';
-import { namespaceOption, type NamespaceOptions } from '../queue/queue-store.js';
+import {
+  namesOf,
+  namespaceOption,
+  type NamespaceOptions,
+  queueKeysOf,
+  storeOf,
+} from '../queue/queue-store.js';
 import { shown } from '../terminal/format.js';
-import { queueFindings } from './queue-findings.js';
 
 export function addDoctorCommand(program: Command, act: Act): void {
   program
@@ -21,7 +27,7 @@ export function addDoctorCommand(program: Command, act: Act): void {
         const findings = await diagnose({
           client,
           usage,
-          queues: () => queueFindings(context),
+          queues: () => checkQueues(context),
           endpoints: global.endpoints,
           nowMs: io.nowMs,
           signal,
@@ -38,4 +44,20 @@ export function addDoctorCommand(program: Command, act: Act): void {
         return findings.some(({ severity }) => severity === 'problem') ? exitCodes.failed : exitCodes.ok;
       }),
     );
+}
+
+/** Checks the queues that the user may read, for at most `--timeout-ms` in all. */
+async function checkQueues(context: CommandContext<NamespaceOptions>): Promise<Finding[]> {
+  const { client, global, options } = context;
+  if (client.usage === undefined || client.namespace === undefined) return [];
+  const signal = AbortSignal.any([context.signal, AbortSignal.timeout(global.timeoutMs)]);
+  const survey = await surveyQueues({
+    hasKeys: async () =>
+      (await client.usage!({ prefix: queueKeysOf(context).prefix, signal })).total?.keys !== 0,
+    names: () => namesOf({ ...context, signal }),
+    statsOf: (name) => new Queue(storeOf(context), name).stats(),
+    signal,
+    timeoutMs: global.timeoutMs,
+  });
+  return queueFindings(survey, options.namespace);
 }

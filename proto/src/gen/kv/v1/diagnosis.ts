@@ -68,7 +68,11 @@ export interface VitalsResponse {
     | Origin
     | undefined;
   /** The partitions that the node has rebuilt since its start although all their replicas were damaged. They may have lost writes. */
-  partitionsInDoubt?: number | undefined;
+  partitionsInDoubt?:
+    | number
+    | undefined;
+  /** Ids of the members that were added moments ago, and that have not answered this node yet. */
+  membersStarting: string[];
 }
 
 /** Tells a cluster from one that was made anew with the same --peers, and so has the same id. */
@@ -206,6 +210,7 @@ class VitalsResponseFields implements VitalsResponse {
   clockLacksVotes: VitalsResponse["clockLacksVotes"] = undefined;
   origin: VitalsResponse["origin"] = undefined;
   partitionsInDoubt: VitalsResponse["partitionsInDoubt"] = undefined;
+  membersStarting: VitalsResponse["membersStarting"] = [];
 }
 
 function createBaseVitalsResponse(): VitalsResponse {
@@ -271,6 +276,9 @@ export const VitalsResponse: MessageFns<VitalsResponse> = {
     }
     if (message.partitionsInDoubt !== undefined) {
       writer.uint32(144).uint32(message.partitionsInDoubt);
+    }
+    for (const v of message.membersStarting) {
+      writer.uint32(154).string(v!);
     }
     return writer;
   },
@@ -442,6 +450,14 @@ export const VitalsResponse: MessageFns<VitalsResponse> = {
             message.partitionsInDoubt = reader.uint32();
             continue;
           }
+          case 19: {
+            if (tag !== 154) {
+              break;
+            }
+
+            message.membersStarting.push(reader.string());
+            continue;
+          }
         }
         if ((tag & 7) === 4 || tag === 0) {
           break;
@@ -481,6 +497,7 @@ export const VitalsResponse: MessageFns<VitalsResponse> = {
       ? Origin.fromPartial(object.origin)
       : undefined;
     message.partitionsInDoubt = object.partitionsInDoubt ?? undefined;
+    message.membersStarting = object.membersStarting?.map((e) => e) || [];
     return message;
   },
 };
