@@ -409,6 +409,9 @@ importers:
       '@kv/arguments':
         specifier: workspace:*
         version: link:../../packages/arguments
+      '@kv/client':
+        specifier: workspace:*
+        version: link:../../packages/client
       '@kv/console':
         specifier: workspace:*
         version: link:../console
@@ -427,6 +430,9 @@ importers:
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../../packages/queue
       '@kv/replication':
         specifier: workspace:*
         version: link:../../packages/replication

@@ -17,6 +17,10 @@ export interface Overview {
   readonly latencyBoundsMs: readonly number[];
   /** What `kv doctor` finds, with the problems before the warnings. */
   readonly findings: readonly Readonly<Record<'severity' | 'what' | 'advice', string>>[];
+  /** Is true until the queues have been read once for this user. Their findings are missing meanwhile. */
+  readonly isCheckingQueues: boolean;
+  /** The job queues that the user may read. */
+  readonly queues: readonly QueueRow[];
   readonly nodes: readonly NodeView[];
   readonly partitions: PartitionCounts;
   /** The user is undefined if the node has no users. */
@@ -42,6 +46,8 @@ export interface NodeView {
   readonly role?: string | undefined;
   /** The number of partitions that the node has yet to merge in the current change. */
   readonly partitionsLeft?: number | undefined;
+  /** Is true for a newcomer in its first seconds, until all nodes reach it. */
+  readonly isStarting?: boolean | undefined;
   /** The status is undefined if the node does not answer. */
   readonly status?: StatusView | undefined;
   /** The activity is undefined if the node does not answer. */
@@ -174,7 +180,7 @@ export interface ValueView extends ValueText {
 
 /** `POST api/put`. Without a `text`, the key keeps its value. */
 export interface PutRequest extends KeyText, Partial<ValueText> {
-  /** The version that the key must have. Without one, the key must not exist. */
+  /** The version that the key must have, or `*` for any. Without one, the key must not exist. */
   readonly ifVersion?: string | undefined;
   /** The new time to live, or 0 for none. Without this field, the key keeps its expiry. */
   readonly ttlMs?: number | undefined;
@@ -182,6 +188,7 @@ export interface PutRequest extends KeyText, Partial<ValueText> {
 
 /** `POST api/delete` */
 export interface DeleteRequest extends KeyText {
+  /** The version that the key must have, or `*` for any. */
   readonly ifVersion: string;
 }
 
@@ -238,6 +245,76 @@ export interface TopView extends Ranking<Readonly<Record<'readsPerSecond' | 'wri
     readonly operationsPerSecond: number;
     readonly refusalsPerSecond: number;
   }[];
+}
+
+/** `QueueStats` of @kv/queue describes these fields. */
+interface QueueFacts {
+  readonly isPaused: boolean;
+  readonly rateLimitedMs: number;
+  readonly oldestWaitMs: number;
+  readonly hasDueJobs: boolean;
+}
+
+export interface QueueRow extends QueueFacts, Readonly<Record<'dead' | 'workers' | 'pausedGroups', number>> {
+  readonly name: string;
+}
+
+/** `POST api/queue`, with a `name` */
+export interface QueueAnswer {
+  /** The queue is undefined if the overview does not list it. */
+  readonly queue?: QueueView | undefined;
+}
+
+export interface QueueView extends QueueFacts {
+  /** The counts are undefined if they could not be read in time. */
+  readonly counts?: Readonly<Record<'waiting' | 'running' | 'delayed' | 'dead', number>> | undefined;
+  /** Each count stops at this number. */
+  readonly countMax: number;
+  readonly pausedGroups: readonly string[];
+  readonly workers: readonly WorkerView[];
+  readonly schedules: Listed<ScheduleView>;
+  readonly deadJobs: Listed<DeadJobView>;
+}
+
+export interface WorkerView extends Readonly<Record<'running' | 'succeeded' | 'failed', number>> {
+  readonly name: string;
+}
+
+export interface Listed<Row> {
+  readonly rows: readonly Row[];
+  /** Is false if there are more rows, or if the listing has failed or run out of time. */
+  readonly isComplete: boolean;
+}
+
+interface JobView {
+  readonly id: string;
+  readonly group?: string | undefined;
+  /** The job's data as JSON. A long text is cut, and then says so. */
+  readonly data: string;
+}
+
+export interface ScheduleView extends JobView {
+  readonly cron: string;
+  readonly timeZone: string;
+  readonly nextAtMs: number;
+}
+
+export interface DeadJobView extends JobView {
+  readonly key: string;
+  readonly attempt: number;
+  readonly diedAtMs: number;
+  readonly error: string;
+}
+
+/** `POST api/change-queue` */
+export type QueueChange = { readonly name: string } & (
+  | { readonly action: 'pause' | 'resume'; readonly group?: string | undefined }
+  | { readonly action: 'retry' | 'remove'; readonly key: string }
+);
+
+export interface QueueChangeResult {
+  /** Is false if there is no such dead job, or if it cannot be retried because its id is taken. */
+  readonly isApplied: boolean;
 }
 
 /** The body of every response whose status is not 200. */

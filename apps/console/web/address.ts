@@ -1,8 +1,8 @@
 /**
- * The page's address keeps the listed page and the open key, for a reload, a link and the Back button. They are in its fragment,
+ * The page's address keeps the listed page, the open key and the open queue, for a reload, a link and the Back button. They are in its fragment,
  * which a browser sends to no node or proxy.
  */
-type Name = 'prefix' | 'escapedPrefix' | 'after' | 'key' | 'escaped';
+type Name = 'prefix' | 'escapedPrefix' | 'after' | 'key' | 'escaped' | 'queue';
 
 let last = current();
 const followers = new Set<(before: URLSearchParams) => void>();

@@ -1,5 +1,7 @@
+import { Fragment } from 'preact';
 import { useLayoutEffect, useState } from 'preact/hooks';
 
+import type { UserView } from '../src/api.js';
 import { Chart, type Line } from './chart.tsx';
 import { Findings } from './findings.tsx';
 import { formatTime } from './format.ts';
@@ -7,6 +9,8 @@ import { KeyList } from './key-list.tsx';
 import { KeyPanel } from './key-panel.tsx';
 import { NodeTable } from './node-table.tsx';
 import { may } from './permissions.ts';
+import { QueueList } from './queue-list.tsx';
+import { recall, remember } from './remembered.ts';
 import { RingPanel } from './ring-panel.tsx';
 import { Summary } from './summary.tsx';
 import { TopPanel, UsagePanel } from './usage-panels.tsx';
@@ -30,6 +34,7 @@ export function App() {
         )}
         <ThemeChoice />
       </header>
+      {user && <Permissions {...user} />}
       {failure !== undefined && (
         <p role="alert" class="alert">
           {failure} {cluster && `The figures are of ${formatTime(cluster.overview.nowMs)}.`} Trying again.
@@ -59,6 +64,7 @@ function Panels({ cluster, isStale }: { readonly cluster: Cluster; readonly isSt
           <Chart key={title} title={title} lines={lines} samples={cluster.samples} />
         ))}
       </div>
+      <QueueList queues={cluster.overview.queues} user={user} />
       <div class="halves">
         {mayRead ? (
           <KeyList nowMs={nowMs} opened={editing.editor.key} onOpen={editing.open} />
@@ -77,6 +83,28 @@ function Panels({ cluster, isStale }: { readonly cluster: Cluster; readonly isSt
         </div>
       )}
     </main>
+  );
+}
+
+function Permissions(user: UserView) {
+  const verbs = { read: 'read', write: 'write', admin: 'administer' } as const;
+  const rights = (['read', 'write', 'admin'] as const).filter((right) => user[right].length > 0);
+  return (
+    <p class="muted permissions">
+      {rights.length === 0 && 'You may neither read nor write keys.'}
+      {rights.map((right) => (
+        <span key={right}>
+          You may {verbs[right]} {user[right].includes('') ? 'all keys' : 'keys that begin with '}
+          {user[right].map((prefix, index) => (
+            <Fragment key={prefix}>
+              {index > 0 && ', '}
+              {prefix !== '' && <code dir="auto">{prefix}</code>}
+            </Fragment>
+          ))}
+          .{' '}
+        </span>
+      ))}
+    </p>
   );
 }
 
@@ -101,11 +129,11 @@ const charts: Readonly<Record<string, readonly Line[]>> = {
 };
 
 function ThemeChoice() {
-  const [theme, setTheme] = useState(() => new URLSearchParams(location.search).get('theme') ?? 'system');
+  const [theme, setTheme] = useState(() => recall('localStorage', 'theme') ?? 'system');
   useLayoutEffect(() => document.documentElement.setAttribute('data-theme', theme), [theme]);
   const choose = (chosen: string): void => {
     setTheme(chosen);
-    history.replaceState(history.state, '', `?theme=${chosen}${location.hash}`);
+    remember('localStorage', 'theme', chosen);
   };
   return (
     <select aria-label="Theme" value={theme} onChange={(event) => choose(event.currentTarget.value)}>

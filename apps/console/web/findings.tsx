@@ -1,7 +1,11 @@
 import type { Overview } from '../src/api.js';
 
 /** Shows what `kv doctor` says. */
-export function Findings({ findings, isStale }: Pick<Overview, 'findings'> & { readonly isStale: boolean }) {
+export function Findings({
+  findings,
+  isCheckingQueues,
+  isStale,
+}: Pick<Overview, 'findings' | 'isCheckingQueues'> & { readonly isStale: boolean }) {
   if (isStale)
     return (
       <section class="card findings" aria-label="Health">
@@ -10,12 +14,13 @@ export function Findings({ findings, isStale }: Pick<Overview, 'findings'> & { r
     );
   const problems = findings.filter(({ severity }) => severity === 'problem').length;
   const counts = [countOf(problems, 'problem'), countOf(findings.length - problems, 'warning')].flat();
-  const tone = problems > 0 ? 'bad' : findings.length > 0 ? 'warn' : 'good';
+  const tone = problems > 0 ? 'bad' : findings.length > 0 ? 'warn' : isCheckingQueues ? 'muted' : 'good';
+  const otherwise = isCheckingQueues
+    ? 'Checking the job queues…'
+    : 'All nodes are serving, and nothing is wrong.';
   return (
     <section class="card findings" aria-label="Health">
-      <h2 class={`figure ${tone}`}>
-        {counts.join(' and ') || 'All nodes are serving, and nothing is wrong.'}
-      </h2>
+      <h2 class={`figure ${tone}`}>{counts.join(' and ') || otherwise}</h2>
       {findings.length > 0 && (
         <ul tabIndex={0}>
           {findings.map(({ severity, what, advice }, index) => (

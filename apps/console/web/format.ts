@@ -7,6 +7,8 @@ const whole = new Intl.NumberFormat('en');
 const compact = new Intl.NumberFormat('en', { notation: 'compact', maximumSignificantDigits: 3 });
 
 export const formatCount = (count: number): string => whole.format(count);
+export const formatCountUpTo = (count: number, max: number): string =>
+  `${formatCount(count)}${count >= max ? '+' : ''}`;
 export const formatCompact = (amount: number): string => compact.format(amount);
 export const formatTime = (unixMs: number): string => new Date(unixMs).toLocaleString();
 

@@ -1,5 +1,8 @@
 import { render } from 'preact';
 
 import { App } from './app.tsx';
+import { restoreScroll } from './remembered.ts';
 
-render(<App />, document.getElementById('console')!);
+const page = document.getElementById('console')!;
+render(<App />, page);
+restoreScroll(page);

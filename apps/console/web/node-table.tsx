@@ -62,8 +62,12 @@ export function NodeName({ node }: { readonly node: NodeView }) {
   );
 }
 
-export function fillOf({ status, number }: NodeView): string {
-  return status === undefined ? 'var(--bad)' : colorOf(number);
+export function isDown({ status, isStarting }: NodeView): boolean {
+  return status === undefined && isStarting !== true;
+}
+
+export function fillOf(node: NodeView): string {
+  return isDown(node) ? 'var(--bad)' : colorOf(node.number);
 }
 
 function Figures({ status, activity, disk }: NodeView & { readonly status: StatusView }) {
@@ -100,10 +104,11 @@ function Figures({ status, activity, disk }: NodeView & { readonly status: Statu
   );
 }
 
-function stateOf({ status, activity, disk, role, partitionsLeft = 0 }: NodeView): {
+function stateOf({ status, activity, disk, role, isStarting, partitionsLeft = 0 }: NodeView): {
   readonly tone: string;
   readonly text: string;
 } {
+  if (isStarting === true) return { tone: 'warn', text: 'joining' };
   if (status === undefined) return { tone: 'bad', text: 'down' };
   if (!status.serving) return { tone: 'bad', text: 'not serving' };
   const slowDisk = disk?.isSlow === true;

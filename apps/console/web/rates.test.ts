@@ -8,6 +8,8 @@ const node = (id: string, uptimeMs: number, latencies: readonly number[]) =>
 const overview = (...nodes: NodeView[]): Overview => ({
   partitions: { withoutQuorum: 0, lackingCopy: 0 },
   findings: [],
+  isCheckingQueues: false,
+  queues: [],
   epoch: 1,
   clusterId: '',
   self: 'a',

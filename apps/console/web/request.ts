@@ -14,7 +14,7 @@ export class UnknownOutcome extends Error {
 
 /** Sends a GET, or a POST if there is a body. It rejects with a message that can be shown to the user. */
 export async function request<Answer>(name: string, body?: object, waitMs = timeoutMs): Promise<Answer> {
-  const isWrite = name === 'put' || name === 'delete';
+  const isWrite = ['put', 'delete', 'change-queue'].includes(name);
   let response: Response;
   let answer: unknown;
   try {

@@ -1,7 +1,7 @@
 import { useMemo, useState } from 'preact/hooks';
 
 import { formatCount } from './format.ts';
-import { fillOf, NodeName } from './node-table.tsx';
+import { fillOf, isDown, NodeName } from './node-table.tsx';
 import { innerRadius, outerRadius, pathsByMember, point, turnAt } from './ring-geometry.ts';
 import type { Cluster } from './use-cluster.ts';
 
@@ -49,7 +49,7 @@ export function RingPanel(props: RingProps) {
           <ol>
             {owners.map((node) => (
               <li key={node.id}>
-                <NodeName node={node} /> {node.status === undefined && <span class="bad">down</span>}
+                <NodeName node={node} /> {isDown(node) && <span class="bad">down</span>}
               </li>
             ))}
           </ol>
@@ -64,9 +64,7 @@ function Drawing({ overview, ring, partition, onPartition, shown }: RingProps & 
   const count = ring.owners.length;
   const turn = (partition + 0.5) / count;
   // These nodes are drawn again and wider, because among many nodes the slices of one are too thin to find.
-  const standingOut = overview.nodes.filter(({ id, status }) =>
-    shown === '' ? status === undefined : id === shown,
-  );
+  const standingOut = overview.nodes.filter((node) => (shown === '' ? isDown(node) : node.id === shown));
   const choose = ({ clientX, clientY, currentTarget }: MouseEvent): void => {
     const { x, y, width, height } = (currentTarget as Element).getBoundingClientRect();
     onPartition(Math.floor(count * turnAt(clientX - x - width / 2, clientY - y - height / 2)));

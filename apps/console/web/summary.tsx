@@ -6,7 +6,9 @@ import type { Cluster } from './use-cluster.ts';
 export function Summary({ overview: { nodes, partitions }, ring, samples }: Cluster) {
   const serving = new Set(nodes.filter(({ status }) => status?.serving).map(({ number }) => number));
   const { withoutQuorum: lost, lackingCopy: short } = partitions;
-  const missing = nodes.filter(({ number }) => !serving.has(number)).map(({ id }) => id);
+  const missing = nodes
+    .filter(({ number, isStarting }) => !serving.has(number) && isStarting !== true)
+    .map(({ id }) => id);
   const rebuilding = sum(
     nodes.map(
       ({ status }) => (status?.damagedPartitions.length ?? 0) - (status?.refused?.partitions.length ?? 0),

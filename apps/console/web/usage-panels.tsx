@@ -135,7 +135,7 @@ function Panel<View extends Ranking<object>>({ title, route, hint, children }: P
 }
 
 /** A table whose first column names the row. It is left out if it has no rows. */
-function Figures({
+export function Figures({
   titles,
   rows,
 }: {

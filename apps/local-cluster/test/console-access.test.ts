@@ -1,5 +1,6 @@
 import { expect, it } from '@jest/globals';
 
+import { findFreePorts } from '../src/ports.js';
 import { saveScreenshot } from './browser.js';
 import {
   buttonsOf,
@@ -13,6 +14,7 @@ import {
   shows,
   valueField,
 } from './console-stage.js';
+import { eventually } from './eventually.js';
 
 describeConsole("the console's users and navigation", (site) => {
   const { newPage, isSecured } = site;
@@ -24,6 +26,7 @@ describeConsole("the console's users and navigation", (site) => {
       const asked: string[] = [];
       page.on('request', (request) => asked.push(request.url()));
       await page.getByRole('banner').getByText('Logged in as reader').waitFor();
+      await shows(page, /^You may read keys that begin with greet\. ?$/);
       expect(await buttonsOf(page, 'One key')).toEqual(['Look up']);
       await lookUp(page, 'greeting');
       await holds(page, 'hello');
@@ -42,6 +45,7 @@ describeConsole("the console's users and navigation", (site) => {
 
     it('offers Put and Delete only for the keys that the user may write', async () => {
       const page = await site.visit({}, 'shop');
+      await shows(page, 'You may read all keys. You may write keys that begin with cart:.');
       await lookUp(page, 'greeting');
       expect(await buttonsOf(page, 'One key')).toEqual(['Look up']);
       await lookUp(page, 'cart:1');
@@ -99,6 +103,22 @@ describeConsole("the console's users and navigation", (site) => {
     await lists(linked, keys.slice(0, 20));
   });
 
+  it('keeps the scroll position through a reload, and the theme through Back', async () => {
+    const page = await site.visit({ viewport: { width: 800, height: 500 } });
+    await list(page, 'steps/');
+    await click(page, 'steps/10');
+    await page.getByLabel('Theme').selectOption('dark');
+    await holds(page, 'steps/10');
+    await page.evaluate('scrollTo(0, 700)');
+    await page.reload();
+    await holds(page, 'steps/10');
+    await shows(page, /^Live$/);
+    await eventually('the position is kept', async () => (await page.evaluate('scrollY')) === 700);
+    await page.goBack();
+    await page.reload();
+    await page.locator('html[data-theme=dark]').waitFor();
+  });
+
   it('takes the escapes of its list in a prefix, and keeps them through a reload', async () => {
     await site.binaryClient().put(Buffer.from('raw\xff/1', 'latin1'), '');
     const page = await site.visit();
@@ -127,5 +147,15 @@ describeConsole("the console's users and navigation", (site) => {
     ])
       expect([selector, await page.locator(`${selector}:dir(rtl)`).count()]).toEqual([selector, 1]);
     await saveScreenshot(page, 'persian');
+  });
+
+  it('shows a node that was just added as joining, and does not advise removing it', async () => {
+    const page = await site.visit();
+    const added = await site.kv('node', 'add', `node4@127.0.0.1:${await findFreePorts(1)}`, '--no-wait');
+    expect(added).toMatchObject({ exitCode: 0 });
+    await shows(page, 'node4 is joining');
+    expect(await page.getByRole('row', { name: 'node4' }).innerText()).toContain('joining');
+    expect(await page.locator('main').innerText()).not.toMatch(/\bdown\b|remove|problem|missing:/);
+    await saveScreenshot(page, 'joining');
   });
 });

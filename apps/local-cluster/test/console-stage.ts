@@ -15,7 +15,7 @@ import { createLocalNode, type LocalNode } from '../src/node-process.js';
 import { findFreePorts, portsFrom } from '../src/ports.js';
 import { chromiumPath, launchBrowser } from './browser.js';
 import { eventually } from './eventually.js';
-import { runKv } from './run-command.js';
+import { kvEnvironment, runKv } from './run-command.js';
 import { ampleMs, createStage, type Stage } from './stage.js';
 import { trialSecurity } from './trial-security.js';
 
@@ -35,14 +35,14 @@ export function describeConsole(title: string, declare: (site: ConsoleSite) => v
 
 const nodeCount = 3;
 
-type UserName = 'ops' | 'reader' | 'shop' | 'monitor';
+type UserName = 'ops' | 'reader' | 'shop' | 'mailer' | 'monitor';
 
 class ConsoleSite {
   readonly isSecured: boolean;
   nodes: readonly LocalNode[] = [];
   readonly #stage: Stage;
   #urls: readonly string[] = [];
-  #tokens: Record<UserName, string> = { ops: '', reader: '', shop: '', monitor: '' };
+  #tokens: Record<UserName, string> = { ops: '', reader: '', shop: '', mailer: '', monitor: '' };
   #credentials: Pick<KvClientOptions, 'token' | 'tls'> = {};
   #browser!: Browser;
   #http!: APIRequestContext;
@@ -123,6 +123,13 @@ class ConsoleSite {
     return this.#stage.client(this.#endpoints.slice(0, routing ? nodeCount : 1), this.#credentials);
   }
 
+  /** Runs the kv command as the user `ops`. */
+  kv(...words: string[]) {
+    return runKv([...words, '--timeout-ms', String(ampleMs)], {
+      env: kvEnvironment(this.#endpoints, this.#credentials),
+    });
+  }
+
   binaryClient() {
     const encodings = { keyEncoding: 'binary', valueEncoding: 'binary' } as const;
     const client = new KvClient(this.#endpoints, { ...this.#credentials, ...encodings, timeoutMs: ampleMs });
@@ -143,6 +150,7 @@ class ConsoleSite {
       ops: token.trim(),
       reader: await add('reader', '--read', 'greet'),
       shop: await add('shop', '--read', '', '--write', 'cart:'),
+      mailer: await add('mailer', '--read', 'queue:mail:'),
       monitor: await add('monitor'),
     };
     this.#credentials = { token, tls: { caFile: tls.caFile } };

@@ -58,7 +58,12 @@ describe('the HTTP port', () => {
     { 'content-type': 'text/plain; application/json' },
   ])('does nothing for another web page: %j', async (headers) => {
     expect(await ask('/api/put', '{"key":"b","text":"1"}', headers)).toMatchObject({ status: 403 });
-    expect((await ask('/api/get', '{"key":"b"}')).body).toContain('"found":false');
+    expect(await ask('/api/change-queue', '{"name":"mail","action":"pause"}', headers)).toMatchObject({
+      status: 403,
+    });
+    expect(await ask('/api/queue', '{"name":"mail"}', headers)).toMatchObject({ status: 403 });
+    for (const key of ['b', 'queue:mail:live:paused'])
+      expect((await ask('/api/get', JSON.stringify({ key }))).body).toContain('"found":false');
   });
 
   it('stores a value of 8 MiB, shows its start, and refuses a larger one', async () => {
@@ -99,6 +104,10 @@ describe('the HTTP port', () => {
     ['/api/put', '{"key":"a"}', 400, 'text: expected text'],
     ['/api/put', '{"key":"a","text":"","encoding":"hex"}', 400, 'encoding: expected'],
     ['/api/put', '{"key":"a","text":"","ttlMs":"1"}', 400, 'ttlMs: expected a whole number'],
+    ['/api/change-queue', '{"name":"a","action":"work"}', 400, 'action: expected pause'],
+    ['/api/change-queue', '{"name":"a:b","action":"pause"}', 400, 'have a colon'],
+    ['/api/change-queue', '{"name":"a","action":"pause","group":null}', 400, 'group: expected text'],
+    ['/api/change-queue', '{"name":"a","action":"pause","group":""}', 400, 'group: '],
     ['/api/put', '{"key":"a","text":"","ifVersion":"1"}', 400, 'ifVersion: expected a version'],
     ['/api/delete', '{"key":"a"}', 400, 'ifVersion: expected text'],
     ['/api/explain', '{"key":""}', 400, 'the key is empty'],

@@ -6,7 +6,7 @@ import { activityOf } from '../monitoring/activity.js';
 import type { SurveyedMember } from '../monitoring/survey.js';
 
 /** Describes a member for the console. */
-export function nodeView(surveyed: SurveyedMember): NodeView {
+export function nodeView(surveyed: SurveyedMember, starting: ReadonlySet<string>): NodeView {
   const { member, status, vitals } = surveyed;
   const { id, number, address, role, partitionsLeft } = member;
   return {
@@ -15,6 +15,7 @@ export function nodeView(surveyed: SurveyedMember): NodeView {
     address,
     role,
     partitionsLeft,
+    isStarting: starting.has(id),
     status: status && statusView(status, surveyed),
     activity: vitals && activityOf(vitals),
     disk:

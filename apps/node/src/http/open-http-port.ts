@@ -13,6 +13,7 @@ import type { Served, ServiceSources } from '../server/parts.js';
 import type { CallContext, Listener } from '../transport.js';
 import { createRouter } from './router.js';
 import { createRoutes } from './routes.js';
+import { UserReads } from './user-reads.js';
 
 interface HttpSources extends ServiceSources, Served {
   readonly listener: Listener;
@@ -34,6 +35,13 @@ export async function openHttpPort(
   const { parts, security, members, cluster, meter, teardown } = sources;
   const survey = new Survey({ ...ports, self: parts.epochs.current.placement.self, members, cluster });
   teardown.defer(() => survey.close());
+  // Jobs are due by the cluster's time, which may lead the wall clock.
+  const clusterClock = {
+    monotonicMs: () => clock.monotonicMs(),
+    nowMs: () => clock.nowMs() + parts.clockFence.leadMs(),
+  };
+  const reads = new UserReads({ ...ports, clock: clusterClock, services: sources.services });
+  teardown.defer(() => reads.close());
   const monitor = http.monitorProcess();
   teardown.defer(() => monitor.stop());
   const metrics = (context: CallContext): Promise<string> =>
@@ -42,7 +50,15 @@ export async function openHttpPort(
       meter.all(),
       timers,
     );
-  const routes = createRoutes({ ...sources, survey, clock, logger, metrics, files: await http.files() });
+  const routes = createRoutes({
+    ...sources,
+    survey,
+    reads,
+    clock,
+    logger,
+    metrics,
+    files: await http.files(),
+  });
   const ownNames = [host, parseEndpoint(sources.address())?.host ?? host].map((name) => name.toLowerCase());
   const exposure = exposureRefusal('--http-host', host, options);
   const consoleRefusal = exposure && `the console is off: ${exposure}`;

@@ -17,12 +17,15 @@ import { json, type Route, type Routes, type StaticFile, text } from './http.js'
 import { keyRoutes } from './key-routes.js';
 import { listRoute } from './list-route.js';
 import { nodeView } from './node-view.js';
+import { queueRoutes } from './queue-routes.js';
 import { usageRoutes } from './usage-routes.js';
+import type { UserReads } from './user-reads.js';
 
 export interface RouteSources {
   readonly parts: Pick<NodeParts, 'identity' | 'engine' | 'epochs' | 'views' | 'heartbeat'>;
   readonly services: NodeServices;
   readonly survey: Survey;
+  readonly reads: UserReads;
   readonly clock: Clock;
   readonly logger: Logger;
   readonly files: ReadonlyMap<string, StaticFile>;
@@ -35,13 +38,14 @@ export function createRoutes({
   parts,
   services,
   survey,
+  reads,
   clock,
   logger,
   files,
   isServing,
   metrics,
 }: RouteSources): Routes {
-  const diagnose = createDoctor();
+  const diagnose = createDoctor(reads);
   return {
     '/healthz': get('health', () => text('ok')),
     '/readyz': get('health', () => (isServing() ? text('ready') : text('not serving', 503))),
@@ -70,6 +74,8 @@ export function createRoutes({
     '/api/overview': get('vitals', async (_, context) => {
       const { clusterId, id: self } = parts.identity;
       const surveyed = await survey.take();
+      const described = await services.cluster.describe({}, context);
+      const { starting, ...diagnosis } = await diagnose(described, surveyed, context);
       const { epoch } = parts.views.view;
       return json({
         epoch,
@@ -77,8 +83,8 @@ export function createRoutes({
         self,
         nowMs: clock.nowMs(),
         latencyBoundsMs,
-        findings: diagnose(await services.cluster.describe({}, context), surveyed),
-        nodes: surveyed.map(nodeView),
+        ...diagnosis,
+        nodes: surveyed.map((member) => nodeView(member, starting)),
         partitions: partitionCounts(replicaSetsOf(parts.views.view), standingsIn(surveyed)),
         user: userView(context),
       } satisfies Overview);
@@ -86,6 +92,7 @@ export function createRoutes({
     '/api/list': listRoute(services.kv, logger),
     ...keyRoutes(services),
     ...usageRoutes(services),
+    ...queueRoutes(reads),
     ...Object.fromEntries([...files].map(([path, file]) => [path, fileRoute(file)])),
   };
 }
