@@ -2,6 +2,7 @@
 import { nextTurn, textOf } from '@kv/arguments';
 
 import { jobBytesMax } from '../../limits.js';
+import { lengthOf } from '../../stored/fronts.js';
 import { before, endOf, inLane, stateOf, timeOf } from '../../stored/layout.js';
 import type { Candidate } from '../lease.js';
 import type { LaneContext } from './context.js';
@@ -16,7 +17,19 @@ export interface LaneRequest {
   readonly stored: readonly string[];
   /** The other workers that take jobs from the lane. */
   readonly rivals: readonly string[];
+  /** What earlier reads have shown of the jobs that cannot be taken, by their keys. The read updates it. */
+  readonly held: Map<string, HeldJob>;
 }
+
+export interface HeldJob {
+  /** No worker takes the job before this time, unless a mark announces that it is back. It is 0 for a job of this worker. */
+  readonly untilMs: number;
+  readonly isRunning: boolean;
+  readonly length: number;
+}
+
+/** A job is listed by its key alone if it is known to be held, or is gone. */
+type Listed = Candidate | string;
 
 export interface LaneResult {
   readonly found: Candidate[];
@@ -42,6 +55,10 @@ const foundLengthMax = jobBytesMax;
 
 /** Reading only keys pays if each job of this worker would otherwise bring along this many bytes of the jobs of others. */
 const wastedLengthMin = 2_048;
+
+/** A read begins with the keys if the held jobs have this many bytes, beyond what listing their keys costs. */
+const heldLengthMin = 16_384;
+const listedKeyLength = 256;
 
 /** An ordered lane whose first job runs is read again after this time, if its slot is free. */
 const runningHeadMs = 250;
@@ -83,17 +100,22 @@ export class LaneReader {
   }
 
   async read(request: LaneRequest): Promise<LaneResult> {
-    const { nowMs, from, rivals } = request;
+    const { nowMs, from, rivals, held, settled, stored } = request;
     for (const [key, untilMs] of this.#passedOver) if (untilMs <= nowMs) this.#passedOver.delete(key);
     const own = new Set(this.running);
+    for (const key of stored) held.delete(key);
+    for (const [key, { untilMs }] of held) if (untilMs <= nowMs && !own.has(key)) held.delete(key);
     const after = inLane(this.#lane, before(from));
-    const limit = this.#held + own.size + this.#share * (rivals.length + 1);
+    const limit = Math.max(this.#held + own.size, held.size) + this.#share * (rivals.length + 1);
     const isTimeForOverdue = nowMs >= this.#nextOverdue.atMs;
     if (!isTimeForOverdue && rivals.length * this.#jobLength >= wastedLengthMin) {
       const result = await this.#readOwnShare(request, own, { gt: after, limit });
       if (result.found.length > 0) return result;
     }
-    const result = await this.#readWhole(request, own, this.#entries(after, limit), limit);
+    const heldLength = held.values().reduce((sum, { length }) => sum + length - listedKeyLength, 0);
+    const skipsHeld = settled === undefined && heldLength >= heldLengthMin;
+    const jobs = skipsHeld ? this.#entriesUnlessHeld(request, after, limit) : this.#entries(after, limit);
+    const result = await this.#readWhole(request, own, jobs, limit);
     if (isTimeForOverdue) {
       this.#overdueKey = this.#nextOverdue.key;
       this.#nextOverdue = { key: result.found.at(-1)?.key ?? '', atMs: nowMs + this.#context.timing.staleMs };
@@ -105,25 +127,29 @@ export class LaneReader {
   async #readWhole(
     request: LaneRequest,
     own: ReadonlySet<string>,
-    jobs: AsyncIterable<Candidate>,
+    jobs: AsyncIterable<Listed>,
     limit: number,
   ): Promise<LaneResult> {
     const { nowMs, settled } = request;
     const isOrdered = settled !== undefined;
     const stored = new Set(isOrdered ? [...request.stored, ...this.#keysOfLastRead] : []);
     const keys = [];
+    const stillHeld = new Map<string, HeldJob>();
     const found: Candidate[] = [];
     let [nextMs, length, held, runningElsewhere] = [Infinity, 0, 0, 0];
     let isBlocked = false;
     for await (const job of jobs) {
-      keys.push(job.key);
-      const freeMs = this.#freeMsOf(job);
-      if (own.has(job.key)) continue;
-      if (freeMs > nowMs) {
-        const isRunning = stateOf(job.value).holder !== '';
+      const key = typeof job === 'string' ? job : job.key;
+      const state = typeof job === 'string' ? request.held.get(key) : this.#heldOf(job, own);
+      keys.push(key);
+      if (state === undefined) continue;
+      const { untilMs: freeMs, isRunning } = state;
+      if (own.has(key) || (freeMs > nowMs && timeOf(key) <= nowMs)) stillHeld.set(key, state);
+      if (own.has(key)) continue;
+      if (freeMs > nowMs || typeof job === 'string') {
         // The end of an ordered job frees the next one, which may be long before the end of its lease.
         nextMs = Math.min(nextMs, freeMs, isOrdered && isRunning ? nowMs + runningHeadMs : Infinity);
-        isBlocked = timeOf(job.key) > nowMs || (isOrdered && holdsBackLane(job));
+        isBlocked = timeOf(key) > nowMs || (isOrdered && holdsBackLane(job as Candidate));
         if (isBlocked) break;
         held += 1;
         if (isRunning) runningElsewhere += 1;
@@ -132,31 +158,31 @@ export class LaneReader {
       // A range is no snapshot, so a fresh job and those behind it wait for a read that begins after it was stored.
       if (isOrdered && job.key > settled && !stored.has(job.key)) nextMs = 0;
       if (nextMs > 0) found.push(job);
-      length += job.key.length + job.value.state.length + (job.value.data?.length ?? 0);
+      length += state.length;
       if (length >= foundLengthMax) break;
     }
     if (!isBlocked && (keys.length === limit || length >= foundLengthMax)) nextMs = 0;
     if (found.length > 0) this.#jobLength = length / found.length;
     this.#held = held;
+    request.held.clear();
+    for (const [key, state] of stillHeld) request.held.set(key, state);
     this.#keysOfLastRead = isOrdered ? keys : [];
     return { found, firstKey: keys[0], nextMs, runningElsewhere };
   }
 
   /** Lists only keys, and then gets the jobs for which this worker is the first. */
   async #readOwnShare(
-    { nowMs, rivals }: LaneRequest,
+    { nowMs, rivals, held }: LaneRequest,
     own: ReadonlySet<string>,
-    range: object,
+    range: { readonly gt: string; readonly limit: number },
   ): Promise<LaneResult> {
     const { tables, roster } = this.#context;
     const { laneJobs, options } = tables;
-    const keys = await Array.fromAsync(
-      laneJobs.keys({ ...range, lt: endOf(this.#lane), ...options.read }),
-      textOf,
-    );
+    const keys = await this.#keys(range);
     const jobs = await Promise.all(
       keys.map(async (key) => {
-        if (own.has(key) || timeOf(key) > nowMs || roster.rankFor(key, rivals) > 0) return [];
+        if (own.has(key) || held.has(key) || timeOf(key) > nowMs || roster.rankFor(key, rivals) > 0)
+          return [];
         const entry = await laneJobs.getEntry(key, options.read);
         return entry === undefined ? [] : [{ ...entry, key }];
       }),
@@ -178,6 +204,31 @@ export class LaneReader {
 
   #freeMsOf({ key, value }: Candidate): number {
     return Math.max(timeOf(key), stateOf(value).untilMs, this.#passedOver.get(key) ?? 0);
+  }
+
+  #heldOf(job: Candidate, own: ReadonlySet<string>): HeldJob {
+    const { key, value } = job;
+    const untilMs = own.has(key) ? 0 : this.#freeMsOf(job);
+    return { untilMs, isRunning: stateOf(value).holder !== '', length: lengthOf(key, value) };
+  }
+
+  #keys(range: { readonly gt: string; readonly limit: number }): Promise<string[]> {
+    const { laneJobs, options } = this.#context.tables;
+    return Array.fromAsync(laneJobs.keys({ ...range, lt: endOf(this.#lane), ...options.read }), textOf);
+  }
+
+  /** Lists the keys, and then gets only the jobs that are not known to be held. */
+  async *#entriesUnlessHeld({ nowMs, held }: LaneRequest, gt: string, limit: number): AsyncGenerator<Listed> {
+    const { laneJobs, options } = this.#context.tables;
+    const keys = await this.#keys({ gt, limit });
+    // The first job that is not due ends the read.
+    const wanted = keys.filter((_, index) => index === 0 || timeOf(keys[index - 1]!) <= nowMs);
+    yield* await Promise.all(
+      wanted.map(async (key) => {
+        const entry = held.has(key) ? undefined : await laneJobs.getEntry(key, options.read);
+        return entry === undefined ? key : { ...entry, key };
+      }),
+    );
   }
 
   async *#entries(after: string, limit: number): AsyncGenerator<Candidate> {

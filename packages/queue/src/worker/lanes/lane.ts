@@ -10,7 +10,7 @@ import type { Outcome } from '../turn.js';
 import type { LaneContext } from './context.js';
 import type { Group } from './group.js';
 import { LaneMarks } from './lane-marks.js';
-import { LaneReader, type LaneResult } from './lane-reader.js';
+import { type HeldJob, LaneReader, type LaneResult } from './lane-reader.js';
 
 /** Takes a change of a lane's marks that goes on in the background. */
 export type Tidy = (lane: Lane, writing: Promise<void>) => void;
@@ -46,6 +46,8 @@ export class Lane {
   readonly #context: LaneContext & { readonly tidy: Tidy };
   #reader: LaneReader | undefined;
   #batch: Batch | undefined;
+  /** This outlasts the reader, so that the next job does not bring all running jobs along. */
+  #held: Map<string, HeldJob> | undefined;
   /** How many jobs the last read has left, or the read in flight is expected to find. */
   #backlog = 0;
   /** A watch reports marks in any order, so the read of an ordered lane begins no later than here. */
@@ -81,6 +83,7 @@ export class Lane {
 
   notice(key: string, mark: Mark): void {
     this.marks.notice(key, mark);
+    this.#held?.delete(inLane(this.name, mark.from));
     // Another worker may have left this mark for the end of a lease, while this one ended the job.
     if (this.#isDrained) this.marks.readAgainAt(0);
   }
@@ -105,6 +108,7 @@ export class Lane {
         from: isOrdered ? earlier(marks.floor, this.#settled) : marks.floor,
         settled: isOrdered ? inLane(this.name, settled) : undefined,
         stored,
+        held: (this.#held ??= new Map()),
         rivals: isOrdered ? [] : rivals,
       });
       this.#settled = settled;
