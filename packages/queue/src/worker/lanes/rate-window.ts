@@ -13,9 +13,9 @@ import { type Entry, unlessFull } from '../../stored/tables.js';
 import type { LaneContext } from './context.js';
 
 /** A permit's span is this share of the period, and at least `minMs`. It also outlasts this many writes. */
-const span = { share: 1 / 25, minMs: 2, writes: 2 };
+const span = { share: 1 / 25, minMs: 2, writes: 1.5 };
 
-/** A start counts for this share of the period longer, because the workers' estimates of the time differ. */
+/** A start counts for this share of the period longer, because the nodes' clocks differ. */
 const slackShare = 1 / 100;
 
 /** Reading a lane, claiming a job and taking a permit last about this many writes. */
@@ -30,7 +30,8 @@ const aheadShare = 1 / 20;
 /** Only a wrong clock can have stored a start that lies further ahead than the period and this time. */
 const wrongClockMs = 5_000;
 
-const noPermits = { fromMs: 0, endMs: 0, left: 0, used: 0 };
+/** `endMs` names the item that counts the permits. This worker's estimate of the time may lag, so it uses them only until `startByMs`. */
+const noPermits = { fromMs: 0, startByMs: 0, endMs: 0, left: 0, used: 0 };
 
 export class RateWindow {
   /** How many jobs have been chosen, and have neither started nor been given up. */
@@ -71,7 +72,7 @@ export class RateWindow {
     while (!pauses.isStopped() && tables.ports.clock.monotonicMs() < giveUpMs) {
       const permits = this.#permits;
       const nowMs = tables.time.nowMs();
-      if (permits.left === 0 || nowMs > permits.endMs) {
+      if (permits.left === 0 || nowMs > permits.startByMs) {
         this.#reserving ??= this.#reserve(rate)
           .catch(report)
           .finally(() => (this.#reserving = undefined));
@@ -81,7 +82,7 @@ export class RateWindow {
         permits.left -= 1;
         permits.used += 1;
         endClaim();
-        return permits.endMs;
+        return permits.startByMs;
       }
     }
     return 0;
@@ -95,37 +96,43 @@ export class RateWindow {
     const fromMs = Math.max(roomAtMs(starts, rate, 1), nowMs);
     if (fromMs - nowMs > Math.min(writesBeforeStart * timing.writeMs, waitMsMax / 2)) return false;
     const old = this.#permits;
-    const ahead = nowMs <= old.endMs ? Math.min(old.used, Math.floor(rate.max * aheadShare)) : 0;
+    const ahead = nowMs <= old.startByMs ? Math.min(old.used, Math.floor(rate.max * aheadShare)) : 0;
     const taken = starts.reduce(
       (sum, [endMs, count]) => sum + (leavesAtMs(endMs, rate) > fromMs ? count : 0),
       0,
     );
     const left = Math.min(Math.max(this.claims, 1) + ahead, rate.max - taken);
     const spanMs = Math.max(rate.perMs * span.share, span.minMs);
-    const writtenMs = nowMs + span.writes * timing.writeMs;
+    const neededMs = (share: number) =>
+      timing.lagMs + Math.max(fromMs + share * spanMs, nowMs + span.writes * timing.writeMs);
     // Permits that end at about the same time share an item, which keeps the list short.
     const lastMs = starts.at(-1)?.[0] ?? 0;
-    const shared = lastMs >= Math.max(fromMs + spanMs / 2, writtenMs) ? starts.pop() : undefined;
-    const endMs = shared?.[0] ?? Math.ceil(Math.max(fromMs + spanMs, writtenMs, lastMs + 1));
+    const shared = lastMs >= neededMs(1 / 2) ? starts.pop() : undefined;
+    const endMs = shared?.[0] ?? Math.ceil(Math.max(neededMs(1), lastMs + 1));
     // The write gives the unused permits back, which must not happen twice if its outcome is unknown.
     this.#permits = { ...noPermits };
     const isStored = await this.#store(
       [...starts, [endMs, left + (shared?.[1] ?? 0)]],
       leavesAtMs(endMs, rate) - nowMs,
     );
-    this.#permits = isStored ? { fromMs, endMs, left, used: 0 } : old;
+    this.#permits = isStored ? { fromMs, startByMs: endMs - timing.lagMs, endMs, left, used: 0 } : old;
     return true;
   }
 
   async #store(starts: readonly Starts[], keepMs: number): Promise<boolean> {
     const { tables, timing } = this.#context;
-    const { clock } = tables.ports;
+    const {
+      time,
+      ports: { clock },
+    } = tables;
     const sentMs = clock.monotonicMs();
     const condition =
       this.#version === undefined ? { ifAbsent: true as const } : { ifVersion: this.#version };
     const options = { ...condition, ttlMs: Math.ceil(keepMs + timing.writeMs), ...tables.options.claim };
     const result = await tables.live.put(this.#key, starts, options).catch(unlessFull);
-    timing.noteWrite(clock.monotonicMs() - sentMs);
+    const durationMs = clock.monotonicMs() - sentMs;
+    timing.noteWrite(durationMs);
+    if (result?.applied) timing.lagMs = time.learn(result.version, sentMs) + 1 + durationMs - time.nowMs();
     // A full store must drain, so each worker then keeps the rate by itself.
     if (result === undefined) this.#starts = starts;
     else if (result.applied) [this.#starts, this.#version] = [starts, result.version];

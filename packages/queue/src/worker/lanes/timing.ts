@@ -8,6 +8,8 @@ const readMsMax = 250;
 
 /** The times by which workers share lanes. They grow with the latency, or an overloaded store would get ever more work. */
 export class Timing {
+  /** The store's time is ahead of this worker's estimate by at most this, as the last write of a permit has shown. */
+  lagMs = 0;
   readonly #roster: Roster;
   #readMs = 0;
   #writeMs: number | undefined;
