@@ -74,6 +74,24 @@ it('kv queue pause stops a queue until kv queue resume', async () => {
   expect((await kv('queue resume mail')).stdout).toBe('mail was not paused\n');
 });
 
+it('kv queue pauses one group, lists it, and resumes it only by its name', async () => {
+  const { queueOf, until, kv } = await start();
+  const queue = queueOf<string>();
+  expect(await kv('queue pause mail --group acme:7')).toMatchObject({ code: 1 });
+  await queue.addMany(['acme:7', 'other'].map((group) => ({ data: group, group })));
+  expect((await kv('queue pause mail --group acme:7')).stdout).toBe('paused the group acme:7 of mail\n');
+  expect(await kv('queue pause mail --group=')).toMatchObject({ code: 2 });
+  const seen: string[] = [];
+  queue.work((data) => void seen.push(data));
+  await until(() => seen.length === 1);
+  expect((await kv('queue resume mail')).stdout).toContain('need resume --group');
+  expect((await kv('queue')).stdout).toMatch(/active\n\nQUEUE +PAUSED GROUP\nmail +acme:7\n$/);
+  expect(JSON.parse((await kv('queue --json')).stdout)).toMatchObject([{ pausedGroups: ['acme:7'] }]);
+  expect(seen).toEqual(['other']);
+  expect((await kv('queue resume mail --group acme:7')).stdout).toBe('resumed the group acme:7 of mail\n');
+  await until(() => seen.length === 2);
+});
+
 it('kv queue shows the wait after a RateLimitError, and resume ends it', async () => {
   const { queueOf, until, kv } = await start();
   const queue = queueOf();
