@@ -24,8 +24,7 @@ const systems = {
       return {
         add: (data, id, group) => queue.add(data, { id, group }),
         addMany: (jobs) => queue.addMany(jobs),
-        work: (handler, concurrency, groupConcurrency) =>
-          queue.work(handler, { concurrency, groupConcurrency }),
+        work: (handler, concurrency, limits) => queue.work(handler, { concurrency, ...limits }),
         close: () => undefined,
       };
     };
@@ -67,14 +66,29 @@ function onQueue(measure) {
   };
 }
 
+/** Leaves so many groups with a waiting job and a rate that is used up, and returns that `groupRate`. */
+async function exhaustGroups(queue, count) {
+  const groupRate = (group) => (group.startsWith('limited') ? { max: 1, perMs: 3_600_000 } : undefined);
+  await queue.addMany(
+    Array.from({ length: 2 * count }, (_, index) => ({ data, group: `limited-${index % count}` })),
+  );
+  let started = 0;
+  const worker = queue.work(() => (started += 1), 100, { groupRate });
+  while (started < count) await sleep(50);
+  await worker.close();
+  return groupRate;
+}
+
 /** Returns the rate between a quarter of the jobs and 95 % of them. A named queue has been filled before. */
 async function work(queue, load) {
-  const { name, jobs, concurrency, groupConcurrency, workers = 1 } = load;
+  const { name, jobs, concurrency, groupConcurrency, groupRate, limitedGroups = 0, workers = 1 } = load;
+  const limits = { groupConcurrency, groupRate };
+  if (limitedGroups > 0) limits.groupRate = await exhaustGroups(queue, limitedGroups);
   if (name === undefined) await fill(queue, load);
   const times = [];
   const { promise: done, resolve } = Promise.withResolvers();
   const handler = () => times.push(performance.now()) === jobs && resolve();
-  const all = Array.from({ length: workers }, () => queue.work(handler, concurrency, groupConcurrency));
+  const all = Array.from({ length: workers }, () => queue.work(handler, concurrency, limits));
   await done;
   await Promise.all(all.map((worker) => worker.close()));
   if (name === undefined && times.length !== jobs)

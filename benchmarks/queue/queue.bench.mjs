@@ -52,6 +52,18 @@ const groupLoads = [
     { concurrency: 6, workers: 16, jobs: 5_000 },
     { groups: 100, groupConcurrency: 3 },
   ],
+  [
+    'ten groups below their rates',
+    'work',
+    { concurrency: 100, jobs: 8_000 },
+    { groups: 10, groupRate: { max: 10_000, perMs: 1_000 } },
+  ],
+  [
+    'ten groups beside 1,000 limited ones',
+    'work',
+    { concurrency: 100, jobs: 8_000 },
+    { groups: 10, limitedGroups: 1_000 },
+  ],
   ['adding to groups', 'add', { inFlight: 100 }, { groups: 10 }],
 ];
 const fairnessTitle = "a job's wait beside another group's 50,000";
