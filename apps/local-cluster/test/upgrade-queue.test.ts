@@ -1,6 +1,6 @@
 /** Today's job queue beside the producers and workers of the last release, and on the keys that each release has stored. */
 import { describe, expect, it, jest } from '@jest/globals';
-import { Queue } from '@kv/queue';
+import { Queue, RateLimitError } from '@kv/queue';
 import { open } from '@kv/storage';
 
 import { eventually } from './eventually.js';
@@ -67,15 +67,20 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
 (isInHistory(lastRelease) ? describe : describe.skip)(
   'a queue that the last release shares (needs the git history)',
   () => {
-    async function sharedQueues(): Promise<Record<'released' | 'today', Mails>> {
-      const { client, loadQueue } = await loadReleased(lastRelease);
+    async function sharedQueues() {
+      const { client: ofRelease, loadQueue } = await loadReleased(lastRelease);
+      const queues = { released: (await loadQueue()).Queue, today: Queue };
       const { endpoints } = await stage.cluster({ nodes: 1 });
-      const releasedClient = new client.KvClient([...endpoints], { timeoutMs: ampleMs });
-      stage.atEnd(() => releasedClient.close());
-      return {
-        released: new (await loadQueue()).Queue(releasedClient, 'mail'),
-        today: new Queue(stage.client(endpoints), 'mail'),
-      };
+      function connect(release: 'released' | 'today') {
+        const client =
+          release === 'today'
+            ? stage.client(endpoints)
+            : new ofRelease.KvClient([...endpoints], { timeoutMs: ampleMs });
+        stage.atEnd(() => client.close());
+        const queue: Mails = new queues[release](client, 'mail');
+        return { client, queue };
+      }
+      return { released: connect('released').queue, today: connect('today').queue, connect };
     }
 
     it.each([
@@ -113,6 +118,52 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
         expect(runs).toEqual(['urgent', 'grouped', 'endless', 'last']);
       },
     );
+
+    it.each([undefined, 'ordered'])(
+      'lets a worker of the last release run a job of the group %s that waits by itself after its refusals',
+      async (group) => {
+        const { released, today } = await sharedQueues();
+        const options = { groupConcurrency: 1, onError: ignore };
+        await released.add('large', { id: 'large', group, keepResultMs: dayMs });
+        const closed = Promise.withResolvers<void>();
+        const refusing = today.work((_, { refusals }) => {
+          if (refusals === 2) closed.resolve(refusing.close());
+          throw new RateLimitError(0);
+        }, options);
+        await closed.promise;
+
+        const worker = released.work((_, { attempt }) => `attempt ${attempt}`, options);
+        stage.atEnd(() => worker.close());
+        expect(await today.result('large')).toBe('attempt 1');
+      },
+    );
+
+    it('hands a job on between lost workers of both releases, and counts its attempts', async () => {
+      const { released, today, connect } = await sharedQueues();
+      await today.add('crash', { id: 'crash', keepResultMs: dayMs });
+      const seen: unknown[] = [];
+      for (const release of ['released', 'today', 'today'] as const) {
+        const { client, queue } = connect(release);
+        await new Promise((started) =>
+          queue.work(() => new Promise(() => started(0)), { leaseMs: 2_000, onError: ignore }),
+        );
+        await client.close();
+        seen.push((await released.get('crash'))?.attempt);
+      }
+
+      const worker = released.work((_, { attempt }) => `attempt ${attempt}`);
+      stage.atEnd(() => worker.close());
+      expect([...seen, await today.result('crash')]).toEqual([1, 2, 3, 'attempt 4']);
+    });
+
+    it('lets a producer of the last release see a dead job whose id is kept, and use that id again', async () => {
+      const { released, today } = await sharedQueues();
+      await bury(today, { id: 'bounced', keepIdMs: dayMs });
+
+      expect(await released.get('bounced')).toMatchObject({ state: 'dead', attempt: 1 });
+      expect(await released.add('again', { id: 'bounced' })).toBe(true);
+      expect(await drain(today, 1)).toEqual(['again']);
+    });
 
     it("keeps a group's order on workers of both releases", async () => {
       const { released, today } = await sharedQueues();
@@ -161,12 +212,12 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
   it.each(releasesSince('0.17'))(
     'of release $version keeps its groups, priorities, results, pause and rate limit',
     async ({ commit }) => {
-      const queue = await reopened(commit, async (before, { RateLimitError }) => {
+      const queue = await reopened(commit, async (before, ofRelease) => {
         await before.add('early', { id: 'early', group: 'a', keepResultMs: dayMs });
         await drain(before, 1);
         await bury(before, { id: 'bounced', group: 'b', priority: -1, keepResultMs: dayMs });
         await before.add('grouped', { id: 'grouped', group: 'a', keepResultMs: dayMs });
-        const worker = before.work(() => Promise.reject(new RateLimitError(dayMs)));
+        const worker = before.work(() => Promise.reject(new ofRelease.RateLimitError(dayMs)));
         await eventually('the queue waits', async () => (await before.stats()).rateLimitedMs > 0);
         await worker.close();
         await before.pause();

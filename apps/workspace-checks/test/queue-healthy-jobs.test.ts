@@ -11,7 +11,7 @@ const jobsOf = (count: number) => Array.from({ length: count }, (_, data) => ({ 
 const never = new Promise<never>(() => undefined);
 const idsOf = (world: World) => world.nodes.map(({ id }) => id);
 
-it.each([2, 3, 6])('buries only the job that crashes its worker, with %i attempts', async (attempts) => {
+it.each([2, 3, 6, 10])('buries only the job that crashes its worker, with %i attempts', async (attempts) => {
   const { dead, done } = await simulated(async (world) => {
     const { queue } = processOf(world);
     const done = new Set<number>();
@@ -32,13 +32,13 @@ it.each([2, 3, 6])('buries only the job that crashes its worker, with %i attempt
       queue.work(handle, { ...quiet, concurrency: 10, leaseMs: 2_000, attempts });
     };
     start();
-    await world.sleep(40_000);
+    await world.sleep(20_000 + 5_000 * attempts);
     return { dead: await Array.fromAsync(queue.dead(), ({ data }) => data), done };
   });
   expect([dead, done.size]).toEqual([[5], 29]);
 });
 
-/** Lets two workers die with job 0, so that its next attempt must run alone. */
+/** Lets two workers die with job 0, so that the last of its three attempts must run alone. */
 async function loseTwice(world: World): Promise<void> {
   await processOf(world).queue.add(0);
   for (let loss = 0; loss < 2; loss += 1) {
@@ -59,7 +59,7 @@ function startWorker(world: World) {
     await world.sleep(ms || 500);
     seen.ended.push(...running.splice(running.indexOf(ms), 1));
   };
-  queue.work(handle, { concurrency: 4 });
+  queue.work(handle, { concurrency: 4, attempts: 3 });
   return { queue, seen };
 }
 

@@ -42,6 +42,24 @@ export const progressBytesMax = 16 * 1024;
  */
 export const attemptsMax = 999_999;
 
+/**
+ * @limit The `RateLimitError`s in a row after which a job still keeps its place.
+ * @remarks A job that a provider always refuses would otherwise stop the queue.
+ */
+export const refusalsInPlaceMax = 2;
+
+/**
+ * @limit The `RateLimitError`s in a row after which a job is dead, if `refusedMsMax` has passed too.
+ * @remarks A job that has only sat through a long pause must not die.
+ */
+export const refusalsMax = 10;
+
+/**
+ * @limit The time from the first of those errors until the job is dead.
+ * @remarks A provider's daily quota must not kill jobs.
+ */
+export const refusedMsMax = 24 * 3_600_000;
+
 /** No delay is longer than about thirty years, so that every time fits into a key. */
 export const delayMsMax = 1e12;
 

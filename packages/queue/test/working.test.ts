@@ -67,6 +67,30 @@ it('makes a job dead at once if backoffMs returns undefined, and removes it on r
   expect([attempt, await queue.removeDead(key), await queue.removeDead(key)]).toEqual([1, true, false]);
 });
 
+it('knows a dead job for its keepIdMs, although its id is free, and forgets it when it is removed', async () => {
+  const { queue } = await embeddedQueue<number>();
+  await queue.addMany(['reused', 'removed'].map((id) => ({ data: 0, id, keepIdMs: 1e9 })));
+  const worker = queue.work(() => Promise.reject(new Error('no route')), quickRetries);
+  await until(async () => (await queue.stats()).dead === 2);
+  await worker.close();
+  const status = { state: 'dead', attempt: 3, error: expect.stringContaining('no route') };
+  expect([await queue.get('reused'), await queue.get('removed')]).toMatchObject([status, status]);
+  expect(await queue.add(1, { id: 'reused' })).toBe(true);
+  for (const { key } of await deadOf(queue)) await queue.removeDead(key);
+  expect([(await queue.get('reused'))?.state, await queue.get('removed')]).toEqual(['waiting', undefined]);
+});
+
+it('lets onDead add a job under the id of the dead one', async () => {
+  const { queue } = await embeddedQueue<number>();
+  await queue.add(0, { id: 'a', keepIdMs: 1e9 });
+  queue.work(() => Promise.reject(new Error('no route')), {
+    ...quickRetries,
+    onDead: (_, tx) => queue.in(tx).add(1, { id: 'a', delayMs: 1e9 }),
+  });
+  await until(async () => (await queue.stats()).dead === 1);
+  expect(await queue.get('a')).toMatchObject({ state: 'delayed' });
+});
+
 it('retries a job that does not fit the schema like any other, and runs the next', async () => {
   const { queue, store, ports } = await embeddedQueue();
   await queue.addMany([{ data: { to: 7 } }, { data: { to: 'ada' } }]);
@@ -97,10 +121,11 @@ it('keeps the real error of a job that has failed more often than a lowered atte
 
 it.each([
   [1, 10, 3],
-  [2, 10, 1],
+  [8, 10, 3],
+  [9, 10, 1],
   [1, 2, 1],
 ])(
-  'after their holder was lost in attempt %i of %i, runs jobs %i at a time',
+  'after their first holder was lost in attempt %i of %i, runs jobs %i at a time',
   async (attempt, attempts, most) => {
     const { queue, store } = await embeddedQueue();
     const lost = JSON.stringify({ state: encodeState({ attempt, untilMs: 1, holder: 'dead' }) });

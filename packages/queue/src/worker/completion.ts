@@ -124,7 +124,7 @@ export class Completion {
         this.#isCommitting = false;
         // An error that follows reads counts only if their keys are unchanged, which may never be so on a busy key.
         this.#throwIfAborted();
-        await lease.freeIdIn(tx);
+        await lease.freeIdIn(tx, 'done');
         const result = await this.#callFunction(write, tx);
         // The job is read last, so that an extension of its lease seldom makes the transaction start over.
         if (!(await lease.endIn(tx, this.#attempt.successWith(result)))) this.#attempt.loseLease();

@@ -1,21 +1,40 @@
 /** Stores how an attempt has ended. */
+import { refused } from '@kv/arguments';
 import { hasCode } from '@kv/errors';
 
 import type { WorkerOptions } from '../options.js';
 import { GroupCommit } from '../stored/group-commit.js';
 import { parsed } from '../stored/job-data.js';
-import { lostResult } from '../stored/layout.js';
-import { type AnyTransaction, type Tables, unlessFull } from '../stored/tables.js';
-import type { Ending } from './lease.js';
+import { lostResult, type Refusals } from '../stored/layout.js';
+import { type Tables, unlessFull } from '../stored/tables.js';
+import type { Ending, Retry } from './lease.js';
+import { OwnTime } from './own-time.js';
 import { isPassing, type Reporter } from './reporter.js';
 import type { Run } from './run.js';
 import type { Outcome } from './turn.js';
 
+export interface Refusal {
+  readonly phase: 'refused';
+  readonly refusals: Refusals;
+  readonly keepsPlace: boolean;
+  /** The job waits by itself like this, unless it keeps its place. */
+  readonly retry: Retry;
+}
+
 /** A `completed` job has stored its end itself. One that is `handed-back` keeps its place and its attempt. */
-export type AttemptEnd = Ending | 'completed' | 'handed-back';
+export type AttemptEnd = Ending | Refusal | 'completed' | 'handed-back';
+
+/** Throwing this ends the transaction of `onDead` without its writes. */
+const withoutWrites = new Error('the death of the job is not stored');
 
 export interface EndingOptions extends Pick<WorkerOptions, 'onDead'> {
   readonly leaseMs: number;
+}
+
+/** Returns whether the job stays at its key, and so must be back there before the next job is chosen. */
+export function keepsPlace(end: AttemptEnd, isOrdered: boolean): boolean {
+  if (typeof end === 'string') return end === 'handed-back';
+  return end.phase === 'refused' ? end.keepsPlace || isOrdered : end.phase === 'open' && isOrdered;
 }
 
 export class Endings {
@@ -37,6 +56,7 @@ export class Endings {
       await this.#reporter.insist(() => run.lease.handBack());
       return end;
     }
+    if (end.phase === 'refused') return this.#storeRefusal(run, end, isOrdered);
     // The retry of an ordered job keeps its key, and so holds back its lane.
     if (isOrdered && end.phase === 'open') return this.#storeInPlace(run, end);
     try {
@@ -56,6 +76,21 @@ export class Endings {
     }
   }
 
+  /** Stores the end of an attempt whose handler has thrown a `RateLimitError`, together with the count of those errors. */
+  async #storeRefusal(run: Run, refusal: Refusal, isOrdered: boolean): Promise<Outcome> {
+    const { lease } = run;
+    const before = lease.refusals;
+    lease.refusals = refusal.refusals;
+    try {
+      return await this.store(run, refusal.keepsPlace ? 'handed-back' : refusal.retry, isOrdered);
+    } catch (error) {
+      unlessFull(error);
+      // Without its count the job might keep its place for ever, and a full store must drain.
+      lease.refusals = before;
+      return this.#storeInPlace(run, refusal.retry);
+    }
+  }
+
   #end({ lease }: Run, ending: Ending): Promise<boolean> {
     return this.#reporter.insist(() => lease.end(ending, this.#commits));
   }
@@ -69,26 +104,50 @@ export class Endings {
   async #bury(run: Run, ending: Ending & { phase: 'dead' }): Promise<boolean> {
     const { onDead, leaseMs } = this.#options;
     if (onDead === undefined) return this.#end(run, ending);
-    const { lease, job } = run;
     const { clock } = this.#tables.ports;
     const endMs = clock.monotonicMs() + leaseMs;
-    const write = async (tx: AnyTransaction): Promise<boolean> => {
-      if (!(await lease.endIn(tx, ending))) return false;
-      const { id, group, attempt } = job;
-      await onDead({ id, group, data: parsed(lease.job.data), attempt, error: ending.error }, tx);
-      return true;
-    };
     let tries = 0;
     try {
-      // The first transaction has the store's own timeout. A later one gets a whole lease, or a slow `onDead` would never succeed.
+      // The first transaction has the store's own timeout. A later one has a lease for `onDead`, and another for the store.
       return await this.#reporter.insist(
-        () => this.#tables.transaction(write, (tries += 1) === 1 ? undefined : Math.ceil(leaseMs)),
-        () => clock.monotonicMs() < endMs,
+        () => this.#callOnDead(run, ending, (tries += 1) === 1 ? undefined : Math.ceil(2 * leaseMs)),
+        () => tries === 1 || clock.monotonicMs() < endMs,
       );
     } catch (error) {
       if (isPassing(error) || hasCode(error, 'memory-full') || hasCode(error, 'closed')) throw error;
-      this.#reporter.notify(error, job);
+      this.#reporter.notify(error, run.job);
       return this.#end(run, ending);
+    }
+  }
+
+  /** Runs the transaction of `onDead`. Returns `false` if the job is no longer held. */
+  async #callOnDead(
+    { lease, job }: Run,
+    ending: Ending & { phase: 'dead' },
+    timeoutMs?: number,
+  ): Promise<boolean> {
+    const { onDead, leaseMs } = this.#options;
+    const { id, group, attempt } = job;
+    if (!(await lease.isStillHeld())) return false;
+    const ownTime = new OwnTime(this.#tables.ports, leaseMs);
+    try {
+      await this.#tables.transaction(async (tx) => {
+        await lease.freeIdIn(tx, 'dead');
+        const dying = { id, group, data: parsed(lease.job.data), attempt, error: ending.error };
+        await ownTime.call(tx, () => onDead?.(dying, tx));
+        // The job is read last. Otherwise each extension of its lease would make a slow `onDead` start over.
+        if (ownTime.isExceeded || !(await lease.endIn(tx, ending))) throw withoutWrites;
+      }, timeoutMs);
+      return true;
+    } catch (error) {
+      if (ownTime.isExceeded)
+        throw refused(
+          `onDead has taken longer than leaseMs, which is ${leaseMs} ms; add a job for slow work`,
+        );
+      if (error !== withoutWrites) throw error;
+      return false;
+    } finally {
+      ownTime.stop();
     }
   }
 }
