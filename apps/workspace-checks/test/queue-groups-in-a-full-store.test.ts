@@ -1,6 +1,6 @@
 /** Groups, rates and results of the job queue under a quota that stays full. */
 import { afterEach, expect, it } from '@jest/globals';
-import { Queue } from '@kv/queue';
+import { Queue, RateLimitError } from '@kv/queue';
 import { testCluster, type TestCluster } from '@kv/simulator';
 
 let cluster: TestCluster;
@@ -71,6 +71,19 @@ it('cancels a job and removes a group', async () => {
     await queue.removeGroup('a'),
     await Array.fromAsync(queue.jobs()),
   ]).toEqual([true, 2, []]);
+});
+
+it('drains behind a job that is always refused, although there is no room to count its refusals', async () => {
+  const { queue, until } = await fullQueue([{ data: 0 }, { data: 1 }]);
+  const attempts = new Set<number>();
+  let isDone = false;
+  queue.work((data, { attempt }) => {
+    attempts.add(attempt);
+    if (data === 0) throw new RateLimitError(0);
+    isDone = true;
+  }, quiet);
+  await until(async () => isDone);
+  expect([attempts, (await queue.counts()).dead]).toEqual([new Set([1]), 0]);
 });
 
 it('stores the writes of onDead once there is room for them', async () => {

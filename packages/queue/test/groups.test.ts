@@ -126,7 +126,7 @@ it('runs a job alone that has lost its workers, and goes on with its group while
   await queue.add(0, { priority: 1 });
   await queue.addMany([1, 2].map((data) => ({ data, group: 'a' })));
   const [key] = store.keys({ prefix: 'queue:mail:lane:a:' });
-  const state = encodeState({ attempt: 3, untilMs: 1, holder: 'lost' });
+  const state = encodeState({ attempt: 9, untilMs: 1, holder: 'lost' });
   await store.put(key!, JSON.stringify({ state, data: '1' }));
   const { promise: mayEnd, resolve } = Promise.withResolvers();
   const started: number[] = [];

@@ -8,6 +8,7 @@ import { evictionBugs } from './eviction-bugs.js';
 import { exportBugs } from './export-bugs.js';
 import { fastPathBugs } from './fast-path-bugs.js';
 import { groupBugs } from './group-bugs.js';
+import { stallBugs } from './stall-bugs.js';
 import { importBugs } from './import-bugs.js';
 import { incrementBugs } from './increment-bugs.js';
 import { lockBugs } from './lock-bugs.js';
@@ -62,6 +63,7 @@ export const deliberateBugs: readonly DeliberateBug[] = [
   ...lockBugs,
   ...queueBugs,
   ...groupBugs,
+  ...stallBugs,
   ...roomBugs,
   ...fastPathBugs,
 ];

@@ -8,6 +8,8 @@ const working = {
   hasWideSkews: true,
 } as const;
 
+const calm = { ...working, safetyMs: 12_000, faults: {}, isAvailable: true, nodes: [3] } as const;
+
 /** Processes add jobs and work on them, while workers die or freeze, and their wall clocks jump. */
 export const queueProfiles = {
   /** No node's clock jumps, so workers can rely on their leases. */
@@ -26,11 +28,11 @@ export const queueProfiles = {
     faults: { clock: 3, 'machine-sleep': 3, staged: 0 },
     nodes: [3],
   },
+  'queue-stalls': { ...calm, safetyMs: 8_000, queue: { hasSteadyClocks: true, hasStalls: true } },
 } as const satisfies Record<string, Profile>;
 
 export const queueQuotaBytes = 60_000;
 
-const calm = { ...working, safetyMs: 12_000, faults: {}, isAvailable: true, nodes: [3] } as const;
 const grouped = { hasGroups: true, hasSteadyClocks: true } as const;
 
 /** The same for jobs with groups, priorities, a rate, pauses, cancels and results. */

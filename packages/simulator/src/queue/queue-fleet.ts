@@ -55,6 +55,11 @@ export class QueueFleet {
     return process;
   }
 
+  kill(process: QueueProcess): void {
+    process.kill();
+    this.#processes.delete(process);
+  }
+
   /** Starts up to five workers, and harms them until the faults stop. A new process replaces each dead one. */
   async runHarmedWorkers(queueName: string, work: Work): Promise<void> {
     const { random } = this;
@@ -69,8 +74,7 @@ export class QueueFleet {
       if (draw < 0.3) process.freeze(random.below(3 * leaseMs));
       else if (draw < 0.7) this.#jumpClock(random.pick([...this.#processes.keys()]));
       else {
-        process.kill();
-        this.#processes.delete(process);
+        this.kill(process);
         workers[index] = this.start(queueName, work);
       }
     }
@@ -92,6 +96,7 @@ export class QueueFleet {
   async waitFor<Answer>(
     complaint: string,
     ask: () => Promise<Answer | undefined> | Answer | undefined,
+    checker: 'jobs-kept' | 'job-stalls' = 'jobs-kept',
   ): Promise<Answer | undefined> {
     const { world, evidence } = this.#run;
     const endMs = world.nowMs + this.#drainMsMax;
@@ -100,7 +105,7 @@ export class QueueFleet {
       if (answer !== undefined) return answer;
       await world.sleep(1_000);
     }
-    evidence.object('jobs-kept', undefined, `${complaint} ${this.#drainMsMax} ms after the last fault`);
+    evidence.object(checker, undefined, `${complaint} ${this.#drainMsMax} ms after the last fault`);
     return undefined;
   }
 

@@ -35,6 +35,7 @@ export type RunCheckerName =
  * - `jobs-kept`: every job that was added is done in the end, and no other runs
  * - `job-effects`: the writes of `complete` take effect once for each job and each id
  * - `job-leases`: a job runs again only after an error or a lost lease
+ * - `job-stalls`: a job that crashes its worker or is always refused neither stalls nor kills another job
  * - `job-order`: a lone worker, and a group with a concurrency of 1, start the jobs of one producer in their order
  * - `job-groups`: no more jobs of a group run at once than `groupConcurrency` allows
  * - `job-rate`: all workers together keep the rate
@@ -67,6 +68,7 @@ export type EvidenceCheckerName =
   | 'jobs-kept'
   | 'job-effects'
   | 'job-leases'
+  | 'job-stalls'
   | 'job-order'
   | 'job-groups'
   | 'job-rate'
