@@ -52,6 +52,23 @@ it('the constructors, queueNames and close refuse an unknown option', async () =
   await expect(queue.work(() => undefined).close(unknown)).rejects.toMatchObject(refusal);
 });
 
+it("a job's progress and complete refuse an unknown option", async () => {
+  const { queue } = await embeddedQueue();
+  await queue.add(1);
+  const results = await new Promise((resolve) => {
+    queue.work(
+      (_, { progress, complete }) => {
+        const calls = [progress, complete].map(
+          (call) => Reflect.apply(call, undefined, [() => 1, unknown]) as unknown,
+        );
+        resolve(Promise.allSettled(calls));
+      },
+      { onError: () => undefined },
+    );
+  });
+  expect(results).toMatchObject([{ reason: refusal }, { reason: refusal }]);
+});
+
 it('a method without options can be given to map', async () => {
   const { queue } = await embeddedQueue();
   await queue.add(1, { id: 'a' });

@@ -2,7 +2,7 @@
 import { refused } from '@kv/arguments';
 import { isKvError, type KvError } from '@kv/errors';
 
-import { checkType } from '../checks.js';
+import { checkType, refuseOptions } from '../checks.js';
 import type { AnyTransaction, Tables } from '../stored/tables.js';
 import type { Ending, Lease } from './lease.js';
 import { refusal, WatchedPromise } from './watched-promise.js';
@@ -62,9 +62,9 @@ export class Completion {
     return this.isStored || this.#isCommitting || this.#unknownCommit !== undefined;
   }
 
-  call<Result>(write: Write<Result>): Promise<Result> {
+  call<Result>(write: Write<Result>, rest: readonly unknown[]): Promise<Result> {
     if (this.#isClosed || this.#isPending || this.isStored) return this.#refuse();
-    const call = WatchedPromise.of(this.#store(write));
+    const call = WatchedPromise.of(this.#store(write, rest));
     this.#lastCall = call;
     return call;
   }
@@ -89,13 +89,14 @@ export class Completion {
     return refusal(error, this.#tables.ports.timers, this.#options.report);
   }
 
-  async #store<Result>(write: Write<Result>): Promise<Result> {
+  async #store<Result>(write: Write<Result>, rest: readonly unknown[]): Promise<Result> {
     const { clock } = this.#tables.ports;
     const endMs = Math.min(clock.monotonicMs() + this.#options.leaseMs, this.#attempt.deadlineMs);
     const leftMs = (): number => Math.ceil(endMs - clock.monotonicMs());
     let tries = 0;
     this.#thrown = undefined;
     checkType('complete', write, 'function');
+    refuseOptions(rest);
     this.#isPending = true;
     try {
       // The first transaction has the store's own timeout. A later one gets all the time that is left, so it keeps its turn on a busy key.

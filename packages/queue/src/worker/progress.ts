@@ -1,3 +1,4 @@
+import { refuseOptions } from '../checks.js';
 import { progressBytesMax } from '../limits.js';
 import { JobData } from '../stored/job-data.js';
 import type { Tables } from '../stored/tables.js';
@@ -23,8 +24,9 @@ export class Progress {
     this.#report = report;
   }
 
-  set(value: unknown): Promise<void> {
+  set(value: unknown, rest: readonly unknown[]): Promise<void> {
     try {
+      refuseOptions(rest);
       this.#text = values.encode(value);
     } catch (error) {
       return refusal(error as Error, this.#tables.ports.timers, this.#report);
