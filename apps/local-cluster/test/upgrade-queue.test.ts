@@ -165,6 +165,27 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
       expect(await drain(today, 1)).toEqual(['again']);
     });
 
+    it('lets the last release add and run jobs of groups that are paused or limited today', async () => {
+      const { released, today } = await sharedQueues();
+      const groups = ['paused', 'rated', 'refused'];
+      await today.pause({ group: 'paused' });
+      for (const group of [...groups, 'rated']) await released.add(group, { group });
+      const runs: string[] = [];
+      const limited = today.work(
+        (data, { group }) => {
+          runs.push(data);
+          if (group === 'refused') throw new RateLimitError(dayMs, { group });
+          return data;
+        },
+        { groupRate: (group) => (group === 'rated' ? { max: 1, perMs: dayMs } : undefined) },
+      );
+      await eventually('two groups are limited', () => runs.length === 2);
+      await limited.close();
+
+      expect(await released.stats()).toMatchObject({ isPaused: false, rateLimitedMs: 0 });
+      expect((await drain(released, 3)).sort()).toEqual(groups);
+    });
+
     it("keeps a group's order on workers of both releases", async () => {
       const { released, today } = await sharedQueues();
       const jobs = range(20).map(String);

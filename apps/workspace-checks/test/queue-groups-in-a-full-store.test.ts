@@ -64,6 +64,19 @@ it('ends a job whose result does not fit, and says that the result was not kept'
   expect(runs).toBe(1);
 });
 
+it('drains a group at its rate, and lists the job that has died there', async () => {
+  const { queue, until } = await fullQueue(range(4).map((data) => ({ data, group: 'a' })));
+  const startsMs: number[] = [];
+  const handler = (data: number) => {
+    startsMs.push(cluster.clock.monotonicMs());
+    if (data === 0) throw new Error('refused');
+  };
+  queue.work(handler, { ...quiet, attempts: 1, groupRate: { max: 2, perMs: 300 } });
+  await until(() => startsMs.length === 4);
+  expect(startsMs[2]! - startsMs[0]!).toBeGreaterThanOrEqual(300);
+  expect(await Array.fromAsync(queue.jobs({ state: 'dead' }))).toMatchObject([{ data: 0 }]);
+});
+
 it('cancels a job and removes a group', async () => {
   const { queue } = await fullQueue(range(3).map((data) => ({ data, id: `${data}`, group: 'a' })));
   expect([

@@ -1,30 +1,8 @@
 import { expect, it } from '@jest/globals';
-import { open } from '@kv/storage';
-import { createManualClock, createManualTimers, createSeededRandom } from '@kv/testing';
 
-import { Queue } from '../src/index.js';
+import { virtualStore } from './virtual-store.js';
 
 const range = (count: number) => Array.from({ length: count }, (_, index) => index);
-
-/** Opens a store in memory on a time that passes only with `pass`. Each `newQueue` stands for a process, whose timers may be late. */
-async function virtualStore() {
-  const clock = createManualClock({ nowMs: 1.8e12 });
-  const timers = createManualTimers(clock);
-  const store = await open(':memory:', {}, { clock, timers });
-  let seed = 0;
-  const newQueue = (lateMs = 0) =>
-    new Queue(store, 'mail', {
-      clock,
-      timers: { ...timers, after: (delayMs, callback) => timers.after(delayMs + lateMs, callback) },
-      random: createSeededRandom((seed += 1)),
-    });
-  return {
-    newQueue,
-    sleep: (ms: number) => new Promise<void>((resolve) => timers.after(ms, resolve)),
-    pass: (ms: number) => timers.advanceAsync(ms),
-    [Symbol.asyncDispose]: () => store.close(),
-  };
-}
 
 it.each([
   { workers: 16, concurrency: 1, max: 100 },

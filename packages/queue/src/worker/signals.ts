@@ -69,6 +69,19 @@ export class Signals {
       .catch(unlessFull);
   }
 
+  /** Reads a limit that the watch may not have reported yet. It counts only briefly, because a resume may have ended it meanwhile. */
+  async readLimit(group: string | undefined): Promise<void> {
+    const { live, options, time } = this.#tables;
+    const key = keyFor(limitedKey, group);
+    const untilMs = Math.min(
+      Number((await live.getEntry(key, options.read))?.value ?? 0),
+      time.nowMs() + retryMs,
+    );
+    if (untilMs <= Math.max(this.closedUntilMs(group), time.nowMs())) return;
+    this.#ownLimitsMs.set(key, untilMs);
+    this.#announce(key);
+  }
+
   stop(): void {
     this.#pauses.stop();
     this.#controller.abort();
