@@ -409,9 +409,6 @@ importers:
       '@kv/arguments':
         specifier: workspace:*
         version: link:../../packages/arguments
-      '@kv/client':
-        specifier: workspace:*
-        version: link:../../packages/client
       '@kv/console':
         specifier: workspace:*
         version: link:../console

@@ -1,10 +1,9 @@
 import { afterEach, beforeEach, expect, it } from '@jest/globals';
 import { Grants } from '@kv/access';
-import type { KvClient } from '@kv/client';
 import { Queue } from '@kv/queue';
 import { createSeededRandom } from '@kv/testing';
 
-import { localClient } from '../src/http/local-client.js';
+import { LocalStore } from '../src/http/local-store.js';
 import { UserReads } from '../src/http/user-reads.js';
 import type { CallContext, NodeServices } from '../src/index.js';
 import { type InMemoryCluster, startInMemoryCluster, until } from './in-memory-cluster.js';
@@ -13,7 +12,7 @@ import { clock, sleep, timers } from './virtual-time.js';
 const ports = { clock, timers, random: createSeededRandom(1) };
 
 let cluster: InMemoryCluster;
-let client: KvClient;
+let store: LocalStore;
 let reads: UserReads;
 /** The ranges and the measurements of usage that the console has made. */
 let calls: Record<'range' | 'usage', number>;
@@ -35,12 +34,11 @@ beforeEach(async () => {
   };
   const counted = { kv: { ...services.kv, range }, cluster: { ...services.cluster, usage } };
   reads = new UserReads({ ...ports, services: counted });
-  client = localClient({ principal: undefined, isReadOnly: false }, { ...ports, services });
+  store = new LocalStore({ kv: services.kv, timers, context: ops });
 });
 
 afterEach(async () => {
   reads.close();
-  await client.close();
   await cluster.stop();
 });
 
@@ -54,7 +52,7 @@ function as(name: string, rights: ConstructorParameters<typeof Grants>[0]): Call
 }
 
 const ops = as('ops', { admin: [''] });
-const queue = (name: string) => new Queue(client, name, ports);
+const queue = (name: string) => new Queue(store, name, ports);
 /** A new job may be due only in the next millisecond. */
 const addJob = () =>
   queue('mail')
@@ -63,7 +61,7 @@ const addJob = () =>
 const namesFor = async (user: CallContext) => [...(await reads.queues(user))!.queues.keys()];
 
 it('makes no range in a cluster without queues, even for a queue that is asked for by name', async () => {
-  await client.put('user:1', 'ada');
+  await store.put('user:1', 'ada');
   expect([await namesFor(ops), await reads.queue('mail', ops)]).toEqual([[], undefined]);
   expect(calls).toEqual({ range: 0, usage: 1 });
 
@@ -99,6 +97,12 @@ it('shows each user only the queues that this user may read now', async () => {
   expect(await reads.queues(as('monitor', {}))).toEqual({ queues: new Map() });
 });
 
+it('measures the memory of only the keys that a user may read', async () => {
+  await Promise.all(['cart:1', 'user:1'].map((key) => store.put(key, '')));
+  const keysFor = async (user: CallContext) => (await reads.usage(user))!.total!.keys;
+  expect([await keysFor(ops), await keysFor(as('shop', { read: ['cart:'] }))]).toEqual([2, 1]);
+});
+
 it('writes nothing for looking, and counts it neither as load nor as errors', async () => {
   await addJob();
   const operations = async () => (await cluster.services('a').cluster.vitals({}, ops)).operations;
@@ -124,6 +128,39 @@ it('changes a queue only with the permission, and shows the change at once', asy
   expect((await reads.queues(ops))!.queues.get('mail')).toMatchObject({ isPaused: true });
 });
 
+it('pages through the keys between the bounds of a range, within its namespace', async () => {
+  const inner = store.namespace('ü');
+  const keys = Array.from({ length: 1_100 }, (_, index) => `k${1_000 + index}`);
+  await Promise.all([store.put('ü;', 0), inner.put('l', 0)]);
+  for (const part of [keys.slice(0, 550), keys.slice(550)])
+    await store.transaction((tx) => part.forEach((key) => inner.in(tx).put(key, key)));
+  const ranges = [
+    { prefix: 'k' },
+    { gt: 'k1000', limit: 2 },
+    { gte: 'k2099' },
+    { lt: 'k1001' },
+    { gt: 'l', lt: 'k' },
+  ];
+  expect(await Promise.all(ranges.map((range) => Array.fromAsync(inner.keys(range))))).toEqual([
+    keys,
+    ['k1001', 'k1002'],
+    ['k2099', 'l'],
+    ['k1000'],
+    [],
+  ]);
+});
+
+it('runs a transaction again if a key that it has read was written or created meanwhile', async () => {
+  const seen: unknown[] = [];
+  await store.transaction(async (attempt) => {
+    const tx = store.in(attempt);
+    seen.push(await tx.get('read'));
+    if (seen.length < 3) await store.put('read', seen.length);
+    tx.put('written', (await tx.get('read')) ?? 0);
+  });
+  expect([seen, (await store.getEntry('written'))!.value]).toEqual([[undefined, 1, 2], 2]);
+});
+
 it('reads the queues while a node is down', async () => {
   await addJob();
   await cluster.node('d').stop();
@@ -137,6 +174,7 @@ it('keeps no overview waiting for a slow read, gives that read up, and then rest
   await sleep(5_000);
   const { queues, failure } = (await reads.queues(ops))!;
   expect([queues.has('tenant0'), failure]).toEqual([true, 'that takes more than 5000 ms']);
+  await expect(reads.queue('tenant9', ops)).rejects.toThrow('not all job queues were read');
 
   const { range } = calls;
   await sleep(15_000);

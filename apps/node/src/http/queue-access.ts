@@ -15,18 +15,17 @@ import {
   consoleJobTextLengthMax,
   consoleSchedulesMs,
 } from '../limits.js';
-import { type LocalCaller, localClient, type LocalClientPorts } from './local-client.js';
+import type { NodePorts } from '../ports.js';
+import { LocalStore, type LocalStorePorts } from './local-store.js';
+
+type Ports = LocalStorePorts & Pick<NodePorts, 'clock' | 'random'>;
 
 export class QueueAccess {
   readonly #store: QueueStore;
-  readonly #ports: LocalClientPorts;
+  readonly #ports: Ports;
 
-  /** @param signal ends all calls in flight, and must abort when they are done */
-  constructor(caller: LocalCaller, signal: AbortSignal, ports: LocalClientPorts) {
-    signal.throwIfAborted();
-    const client = localClient(caller, ports);
-    signal.addEventListener('abort', () => void client.close());
-    this.#store = client;
+  constructor(ports: Ports) {
+    this.#store = new LocalStore(ports);
     this.#ports = ports;
   }
 

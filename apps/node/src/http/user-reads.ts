@@ -1,4 +1,5 @@
 /** What the console reads under one user's permissions: the job queues, and the largest prefixes. Users share none of it. */
+import { allowManyListeners } from '@kv/arguments';
 import type { QueueChange, QueueView } from '@kv/console';
 import { type QueueSurvey, surveyQueues } from '@kv/doctor';
 import { KvError } from '@kv/errors';
@@ -6,13 +7,18 @@ import type { UsageResponse } from '@kv/proto';
 import type { QueueStats } from '@kv/queue';
 
 import { consoleFirstReadWaitMs, consoleQueuesTimeoutMs, consoleReadsKeptMs } from '../limits.js';
+import { timeoutMetadataKey } from '../messages/call-options.js';
 import { noBytes } from '../messages/wire-bytes.js';
+import type { NodePorts } from '../ports.js';
 import { localPrincipal } from '../security/principal.js';
-import type { CallContext } from '../transport.js';
+import type { CallContext, NodeServices } from '../transport.js';
 import { CachedRead } from './cached-read.js';
 import { unmetered } from './http.js';
-import type { LocalClientPorts } from './local-client.js';
 import type { QueueAccess } from './queue-access.js';
+
+export interface UserReadsPorts extends Pick<NodePorts, 'clock' | 'timers' | 'random'> {
+  readonly services: Pick<NodeServices, 'kv' | 'cluster'>;
+}
 
 /** The stats of a queue, with the monotonic time at which their read began. */
 type DatedStats = QueueStats & { readonly readAtMs: number };
@@ -24,14 +30,17 @@ interface Reads {
   cancelEviction?: () => void;
 }
 
+/** The first range waits for the nodes to sort their keys, which may take longer than a request usually gets. */
+const metadata = new Map([[timeoutMetadataKey, String(2 * consoleQueuesTimeoutMs)]]);
+
 const queuePrefix = Buffer.from('queue:');
 
 export class UserReads {
-  readonly #ports: LocalClientPorts;
+  readonly #ports: UserReadsPorts;
   readonly #byUser = new Map<string, Reads>();
   readonly #inFlight = new Set<AbortController>();
 
-  constructor(ports: LocalClientPorts) {
+  constructor(ports: UserReadsPorts) {
     this.#ports = ports;
   }
 
@@ -59,11 +68,14 @@ export class UserReads {
   /** Returns undefined for a queue that the survey has not found. So no name makes a cluster without queues sort its keys. */
   async queue(name: string, context: CallContext): Promise<QueueView | undefined> {
     const reads = this.#readsOf(context);
-    const { queues } = reads.survey.last ?? (await this.#survey(reads, context));
-    if (!queues.has(name)) return undefined;
+    const { queues, failure } = reads.survey.last ?? (await this.#survey(reads, context));
+    if (!queues.has(name)) {
+      if (failure === undefined) return undefined;
+      throw new KvError('unavailable', `not all job queues were read: ${failure}`);
+    }
     const opened = reads.opened.getOrInsertComputed(name, () => new CachedRead(this.#ports.clock));
     const read = async (timed: CallContext) => {
-      const access = await this.#access(unmetered(timed), { isReadOnly: true });
+      const access = await this.#access(unmetered(timed));
       const [stats, contents] = await Promise.all([this.#statsOf(name, access), access.contents(name)]);
       return { ...stats, ...contents };
     };
@@ -72,9 +84,7 @@ export class UserReads {
 
   async change(change: QueueChange, context: CallContext): Promise<boolean> {
     try {
-      return await this.#timed(context, async (timed) =>
-        (await this.#access(timed, { isReadOnly: false })).change(change),
-      );
+      return await this.#timed(context, async (timed) => (await this.#access(timed)).change(change));
     } finally {
       this.#readsOf(context).opened.delete(change.name);
     }
@@ -94,7 +104,7 @@ export class UserReads {
           (survey.last?.queues.size ?? 0) > 0 ||
           (await this.#ports.services.cluster.usage({ prefix: queuePrefix }, timed)).total?.keys !== 0,
         names: async () => {
-          access = await this.#access(unmetered(timed), { isReadOnly: true });
+          access = await this.#access(unmetered(timed));
           return access.names();
         },
         statsOf: (name) => this.#statsOf(name, access),
@@ -110,24 +120,21 @@ export class UserReads {
     return { ...(await access.stats(name)), readAtMs };
   }
 
-  /** A queue asks for the cluster's time by a write. With a read-only client it takes this node's time, so looking writes nothing. */
-  async #access(
-    { principal, signal }: CallContext,
-    { isReadOnly }: { isReadOnly: boolean },
-  ): Promise<QueueAccess> {
-    // The queue and the client are loaded only when a console finds a queue, so that other nodes do not pay for them.
+  async #access(context: CallContext): Promise<QueueAccess> {
+    // The queue is loaded only when a console needs it, so that other nodes do not pay for it.
     // oxlint-disable-next-line eslint-js/no-restricted-syntax -- the same rules apply to the imported file
     const loaded = await import('./queue-access.js');
-    return new loaded.QueueAccess({ principal, isReadOnly }, signal, this.#ports);
+    return new loaded.QueueAccess({ ...this.#ports, kv: this.#ports.services.kv, context });
   }
 
   /** Runs the work under a time limit of its own, because it may outlast the request that began it. */
   async #timed<Result>(context: CallContext, work: (timed: CallContext) => Promise<Result>): Promise<Result> {
     const call = new AbortController();
+    allowManyListeners(call.signal);
     const cancel = this.#ports.timers.after(consoleQueuesTimeoutMs, () => call.abort());
     this.#inFlight.add(call);
     try {
-      return await work({ ...context, signal: call.signal });
+      return await work({ ...context, signal: call.signal, metadata });
     } catch (cause) {
       if (!call.signal.aborted) throw cause;
       throw new KvError('timeout', `the cluster has not answered within ${consoleQueuesTimeoutMs} ms`, {
