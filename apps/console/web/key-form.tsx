@@ -22,10 +22,6 @@ const fragile = /[\p{Cc}\ufeff]/gu;
 export function KeyForm({ label, value, isRequired = false, onChange, onSubmit, children }: KeyFormProps) {
   const { key, isEscaped = false } = value;
   const pastes = useMemo(() => new PasteHistory<KeyText>((each) => each.key), []);
-  const onKeyDown = (event: Parameters<typeof pastes.travel>[0]): void => {
-    const reached = pastes.travel(event);
-    if (reached !== undefined) onChange(reached);
-  };
   const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
     // A key that is copied from a terminal or a table brings its line end along, which the browser leaves out.
     if (/^[^\p{Cc}\ufeff]+\r?\n$/u.test(insertedBy(event))) return;
@@ -47,7 +43,7 @@ export function KeyForm({ label, value, isRequired = false, onChange, onSubmit, 
           <input
             value={key}
             onInput={(event) => onChange({ key: event.currentTarget.value })}
-            onKeyDown={onKeyDown}
+            onKeyDown={(event) => pastes.travel(event, onChange)}
             onPaste={onInsert}
             onBeforeInput={onInsert}
             required={isRequired}

@@ -57,19 +57,18 @@ export class PasteHistory<Text> {
     this.#undone.length = 0;
   }
 
-  /** Returns the text to which the pressed keys lead. It returns undefined for other keys, and while there is typing for the browser to undo. */
-  travel(event: KeyboardEvent & { readonly currentTarget: Field }): Text | undefined {
+  /** Shows the text to which the pressed keys lead. What was typed after the insertion is left to the browser's history. */
+  travel(event: KeyboardEvent & { readonly currentTarget: Field }, show: (text: Text) => void): void {
     // A keyboard without Latin letters has its shortcuts at the places of an American one.
     const letter = /^[a-z]$/i.test(event.key) ? event.key.toUpperCase() : event.code.replace('Key', '');
-    if (!(event.ctrlKey || event.metaKey) || event.altKey || (letter !== 'Z' && letter !== 'Y'))
-      return undefined;
+    if (!(event.ctrlKey || event.metaKey) || event.altKey || (letter !== 'Z' && letter !== 'Y')) return;
     const isUndo = letter === 'Z' && !event.shiftKey;
     const [from, to] = isUndo ? [this.#done, this.#undone] : [this.#undone, this.#done];
     const step = from.at(-1);
-    if (step === undefined || this.#textOf(step.after) !== event.currentTarget.value) return undefined;
+    if (step === undefined || this.#textOf(step.after) !== event.currentTarget.value) return;
     event.preventDefault();
     from.pop();
     to.push({ before: step.after, after: step.before });
-    return step.before;
+    show(step.before);
   }
 }

@@ -98,7 +98,8 @@ function QueueTable({ queues, opened, onOpen }: QueueTableProps) {
       <p class="muted">
         {rows.length === 0 && 'No queue has such a name. '}
         {rows.length > rowsMax && `${rowsMax} of ${formatCount(rows.length)} queues are shown. `}
-        Open a queue to see its jobs. The node reads the queues at most every ten seconds.
+        Open a queue for its counts, schedules and dead jobs. The node reads the queues at most every ten
+        seconds.
       </p>
     </section>
   );

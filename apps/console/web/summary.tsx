@@ -9,6 +9,8 @@ export function Summary({ overview: { nodes, partitions }, ring, samples }: Clus
   const missing = nodes
     .filter(({ number, isStarting }) => !serving.has(number) && isStarting !== true)
     .map(({ id }) => id);
+  const starting = nodes.filter(({ isStarting }) => isStarting).map(({ id }) => id);
+  const otherwise = starting.length > 0 ? `joining: ${someOf(starting)}` : 'none is missing';
   const rebuilding = sum(
     nodes.map(
       ({ status }) => (status?.damagedPartitions.length ?? 0) - (status?.refused?.partitions.length ?? 0),
@@ -22,7 +24,7 @@ export function Summary({ overview: { nodes, partitions }, ring, samples }: Clus
         name="Nodes"
         tone={missing.length > 0 ? 'bad' : ''}
         figure={`${serving.size} of ${nodes.length} serve`}
-        note={missing.length > 0 ? `missing: ${someOf(missing)}` : 'none is missing'}
+        note={missing.length > 0 ? `missing: ${someOf(missing)}` : otherwise}
       />
       <Tile
         name="Partitions"

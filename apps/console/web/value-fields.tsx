@@ -23,16 +23,13 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
   const { draft, stored } = editor.state;
   const { text, encoding } = editor.shown;
   const isCut = draft === undefined && stored?.isCut === true;
+  const isEncoded = stored?.found === true && stored.encoding !== 'plain' && encoding !== 'plain';
   const [paste, setPaste] = useState<keyof typeof pasteNotes>();
   const isEscapedDraft = draft?.encoding === 'escaped';
   useLayoutEffect(() => {
     if (!isEscapedDraft) setPaste(undefined);
   }, [editor, isEscapedDraft]);
   const pastes = useMemo(() => new PasteHistory<ValueText>((each) => each.text), [editor]);
-  const onKeyDown = (event: Parameters<typeof pastes.travel>[0]): void => {
-    const reached = pastes.travel(event);
-    if (reached !== undefined) editor.edit(reached);
-  };
   const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
     // Base64 ignores line ends, and is refused if it has other hidden characters.
     if (encoding === 'base64') return;
@@ -53,7 +50,7 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
         <textarea
           value={text}
           onInput={(event) => editor.edit({ text: event.currentTarget.value, encoding })}
-          onKeyDown={onKeyDown}
+          onKeyDown={(event) => pastes.travel(event, (reached) => editor.edit(reached))}
           onPaste={onInsert}
           onBeforeInput={onInsert}
           readOnly={isCut || !isEditable}
@@ -87,15 +84,18 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
           </button>
         </p>
       )}
-      {isEditable &&
-        (isCut || (stored?.found === true && stored.encoding !== 'plain' && encoding !== 'plain')) && (
-          <p>
-            <button type="button" onClick={() => editor.edit({ text: '', encoding: 'plain' })}>
-              Replace with new text
-            </button>
-          </p>
-        )}
+      {isEditable && (isCut || isEncoded) && <Replace editor={editor} />}
     </>
+  );
+}
+
+function Replace({ editor }: FieldProps) {
+  return (
+    <p>
+      <button type="button" onClick={() => editor.edit({ text: '', encoding: 'plain' })}>
+        Replace with new text
+      </button>
+    </p>
   );
 }
 

@@ -13,7 +13,7 @@ const html = '<img src=x onerror=alert(1)>';
 const phone = { viewport: { width: 360, height: 740 }, colorScheme: 'dark' } as const;
 
 describeConsole('the job queues in the console', (site) => {
-  const queue = (name: string) => new Queue<unknown>(site.client(), name);
+  const queue = (name: string) => new Queue(site.client(), name);
 
   it('shows no queue, and makes no range, in a cluster without queues', async () => {
     const page = await site.newPage();
@@ -123,12 +123,13 @@ describeConsole('the job queues in the console', (site) => {
     const dead = await Array.fromAsync(mail.dead());
     expect(dead.map(({ id }) => id)).toEqual([`a ${html}`]);
 
-    await using _worker = mail.work(() => undefined);
+    const worker = mail.work(() => undefined);
     await eventually('the worker lives', async () => (await mail.stats()).workers.length === 1);
     await press(page, 'Resume', 'Resumed.');
     await page.getByRole('region', { name: 'Workers' }).waitFor();
     expect(await mail.stats()).toMatchObject({ isPaused: false });
     await saveScreenshot(page, 'queue-worker');
+    await worker.close();
   });
 
   it('says that it is still checking, and lists first the troubled ones of a thousand queues', async () => {

@@ -11,11 +11,8 @@ export function startingAmong({ members }: Cluster, nodes: readonly Examined[]):
   const isStarting = (id: string): boolean => {
     const own = nodes.find(({ status }) => status.id === id)?.status;
     if (own?.serving === false) return own.uptimeMs < startMsMax;
-    // A node that has just restarted takes every absent newcomer to be starting, so the others must agree.
-    const missing = nodes.flatMap(({ vitals }) =>
-      vitals?.membersDown.includes(id) === true ? [vitals] : [],
-    );
-    return missing.length > 0 && missing.every(({ membersStarting }) => membersStarting.includes(id));
+    // One report is enough, because nodes of 0.17 make none.
+    return nodes.some(({ vitals }) => vitals?.membersStarting.includes(id));
   };
   const newcomers = members.filter(({ role }) => role !== undefined && role !== 'leaving');
   return new Set(newcomers.map(({ id }) => id).filter(isStarting));
