@@ -125,7 +125,7 @@ async function bury(queue: Mails, options: Parameters<Mails['add']>[1]): Promise
         const { released, today } = await sharedQueues();
         const options = { groupConcurrency: 1, onError: ignore };
         await released.add('large', { id: 'large', group, keepResultMs: dayMs });
-        const closed = Promise.withResolvers<void>();
+        const closed = Promise.withResolvers();
         const refusing = today.work((_, { refusals }) => {
           if (refusals === 2) closed.resolve(refusing.close());
           throw new RateLimitError(0);

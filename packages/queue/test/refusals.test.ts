@@ -1,5 +1,5 @@
 /** Jobs whose handlers throw a `RateLimitError` again and again. The clock jumps, so that a day passes quickly. */
-import { expect, it } from '@jest/globals';
+import { afterEach, expect, it } from '@jest/globals';
 import { open } from '@kv/storage';
 import { ticking } from '@kv/testing';
 
@@ -8,6 +8,12 @@ import { until } from './embedded.js';
 
 const hourMs = 3_600_000;
 const quiet = { onError: () => undefined };
+
+const stores: { close(): Promise<void> }[] = [];
+
+afterEach(async () => {
+  for (const store of stores.splice(0)) await store.close();
+});
 
 /** Opens a queue whose timers fire within milliseconds, so that it soon notices a jump of its clock. */
 async function jumpingQueue() {
@@ -20,7 +26,8 @@ async function jumpingQueue() {
   const after = (ms: number, callback: () => void) => ticking.timers.after(Math.min(ms, 5), callback);
   const store = await open(':memory:', {}, { clock, timers: ticking.timers });
   const queue = new Queue<number>(store, 'mail', { clock, timers: { ...ticking.timers, after } });
-  return { store, queue, clock, jump: (ms: number) => void (aheadMs += ms) };
+  stores.push(store);
+  return { queue, clock, jump: (ms: number) => void (aheadMs += ms) };
 }
 
 it.each([
@@ -28,8 +35,7 @@ it.each([
   ['a job of a group', 'many', [1, 0]],
   ['a job of an ordered group', 'ordered', [0, 1]],
 ])('lets %s wait ever longer, and buries it after a day', async (_, group, order) => {
-  const { store, queue, clock, jump } = await jumpingQueue();
-  await using _closing = store;
+  const { queue, clock, jump } = await jumpingQueue();
   await queue.addMany([0, 1].map((data) => ({ data, id: String(data), group })));
   const [refused, ended, errors] = [[] as (Job & { atMs: number })[], [] as unknown[], [] as string[]];
   queue.work(
@@ -72,8 +78,7 @@ it.each([
 });
 
 it('buries no job before its tenth refusal, however long ago the first one was', async () => {
-  const { store, queue, jump } = await jumpingQueue();
-  await using _closing = store;
+  const { queue, jump } = await jumpingQueue();
   await queue.add(0, { id: '0' });
   let refusals = 0;
   queue.work(() => Promise.reject(((refusals += 1), new RateLimitError(0))), quiet);
@@ -85,8 +90,7 @@ it('buries no job before its tenth refusal, however long ago the first one was',
 });
 
 it('counts the refusals anew after an attempt has failed', async () => {
-  const { store, queue } = await jumpingQueue();
-  await using _closing = store;
+  const { queue } = await jumpingQueue();
   await queue.add(0);
   const seen: string[] = [];
   queue.work(
@@ -101,8 +105,7 @@ it('counts the refusals anew after an attempt has failed', async () => {
 });
 
 it('keeps every wait, and every job with its attempt, while a provider refuses all jobs for an hour', async () => {
-  const { store, queue, clock, jump } = await jumpingQueue();
-  await using _closing = store;
+  const { queue, clock, jump } = await jumpingQueue();
   await queue.addMany([0, 1, 2, 3, 4].map((data) => ({ data })));
   const [refusedMs, attempts] = [[] as number[], [] as number[]];
   const endMs = clock.nowMs() + hourMs;
@@ -124,8 +127,7 @@ it('keeps every wait, and every job with its attempt, while a provider refuses a
 });
 
 it('keeps a refused run of a repeating job when its schedule changes', async () => {
-  const { store, queue, jump } = await jumpingQueue();
-  await using _closing = store;
+  const { queue, jump } = await jumpingQueue();
   await queue.repeat('report', { cron: '0 * * * *' }, 0);
   jump(hourMs);
   let refusals = 0;

@@ -46,7 +46,8 @@ export function obstaclesOf<Run extends { readonly lease: Claim }>(
   const isLast = (other: Claim): boolean => other.attempt >= attempts && callsHandler(other);
   const patientMs = Math.max(shortJobMs, waitedMs * shortJobShare);
   if (mustRunAlone(claim, options)) return { runs: [...runs], shortMs: patientMs };
-  if (!isSuspect(claim) && !isLast(claim)) return { runs: [], shortMs: 0 };
+  // With so few attempts no job becomes a suspect, which saves a search of all runs.
+  if (attempts <= suspectLossesMin || (!isSuspect(claim) && !isLast(claim))) return { runs: [], shortMs: 0 };
 
   const all = [...runs];
   // A crash would kill a job in its last attempt, so such a job and a suspect never run together.
