@@ -95,7 +95,7 @@ it('drains behind a job that is always refused, although there is no room to cou
     if (data === 0) throw new RateLimitError(0);
     isDone = true;
   }, quiet);
-  await until(async () => isDone);
+  await until(() => isDone);
   expect([attempts, (await queue.counts()).dead]).toEqual([new Set([1]), 0]);
 });
 

@@ -37,7 +37,9 @@ it.each(Object.entries(argumentsOf))(
     const { queue, store } = await embeddedQueue();
     const call = async () => {
       const result = Reflect.apply(queue[name as keyof Queue], queue, [...given, unknown]) as object;
-      return Symbol.asyncIterator in result ? Array.fromAsync(result as AsyncIterable<unknown>) : result;
+      return Symbol.asyncIterator in result
+        ? await Array.fromAsync(result as AsyncIterable<unknown>)
+        : result;
     };
     await expect(call()).rejects.toMatchObject(refusal);
     expect(await Array.fromAsync(store.keys())).toEqual([]);

@@ -80,6 +80,14 @@ it('knows a dead job for its keepIdMs, although its id is free, and forgets it w
   expect([(await queue.get('reused'))?.state, await queue.get('removed')]).toEqual(['waiting', undefined]);
 });
 
+it('keeps the state of a dead job whose onDead has run', async () => {
+  const { queue } = await embeddedQueue<number>();
+  await queue.add(0, { id: 'a', keepResultMs: 1e9 });
+  queue.work(() => Promise.reject(new Error('no route')), { ...quickRetries, onDead: () => undefined });
+  await until(async () => (await queue.stats()).dead === 1);
+  expect(await queue.get('a')).toMatchObject({ state: 'dead' });
+});
+
 it('lets onDead add a job under the id of the dead one', async () => {
   const { queue } = await embeddedQueue<number>();
   await queue.add(0, { id: 'a', keepIdMs: 1e9 });
