@@ -114,7 +114,40 @@ export const groupBugs: readonly DeliberateBug[] = [
     ...replacing({
       file: 'queue/worker/signals.js',
       code: 'storedMs < untilMs',
-      instead: 'false',
+      instead: 'storedMs < untilMs && group !== undefined',
+    }),
+  },
+  {
+    name: 'group-rate-of-each-worker',
+    breaks: "a worker stores no starts, so each keeps a group's rate by itself",
+    checker: 'job-rate',
+    ...ofLimits,
+    ...replacing({
+      file: 'queue/worker/lanes/rate-window.js',
+      code: 'await tables.live.put(this.#key, starts, options).catch(unlessFull)',
+      instead: 'undefined',
+    }),
+  },
+  {
+    name: 'group-pause-ignored',
+    breaks: 'workers start the jobs of a paused group',
+    checker: 'job-stops',
+    ...ofLimits,
+    ...replacing({
+      file: 'queue/worker/signals.js',
+      code: 'this.#values.has(keyFor(pausedKey, group))',
+      instead: 'group === undefined && this.#values.has(pausedKey)',
+    }),
+  },
+  {
+    name: 'group-limit-not-shared',
+    breaks: "a group's RateLimitError stops only the worker whose handler has thrown it",
+    checker: 'job-stops',
+    ...ofLimits,
+    ...replacing({
+      file: 'queue/worker/signals.js',
+      code: 'storedMs < untilMs',
+      instead: 'storedMs < untilMs && group === undefined',
     }),
   },
   {

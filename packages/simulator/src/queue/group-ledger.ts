@@ -1,4 +1,6 @@
 /** Judges the promises of groups, rates, pauses, cancels and results, on top of those that hold for every job. */
+import type { Rate } from '@kv/queue';
+
 import type { PlannedQueue } from '../plan/profile.js';
 import { isSettled, JobLedger, type JobRecord, type RunRecord, thawMs } from './job-ledger.js';
 import type { QueuesRun } from './queue-fleet.js';
@@ -16,15 +18,19 @@ export interface GroupedJob extends JobRecord, JobPlan {
   /** How the producer's call of `result` has ended. It has `failed` with an error of the store. */
   awaited?: { readonly result: unknown } | 'waiting' | 'rejected' | 'failed';
   cancelledAtMs?: number;
+  readonly addedAtMs: number;
 }
 
 interface Expectations extends PlannedQueue {
   readonly hasRate: boolean;
+  readonly hasGroupRate: boolean;
   /** The nodes' clocks differ by up to this. Workers learn the time from them, so the rate is no more exact. */
   readonly clockGapMs: number;
 }
 
 interface Span {
+  /** The span concerns only this group, or else the whole queue. */
+  readonly group: string | undefined;
   readonly fromMs: number;
   untilMs: number;
 }
@@ -40,14 +46,20 @@ export function concurrencyOf(group: string): number {
   return group === 'pair' ? 2 : 1;
 }
 
+export function groupRateOf(group: string | undefined): Rate | undefined {
+  if (group === 'pair') return { max: 3, perMs: 1_500 };
+  return group === 'ordered:a' ? { max: 1, perMs: 500 } : undefined;
+}
+
 export class GroupLedger {
   readonly jobs: GroupedJob[] = [];
   readonly #ledger: JobLedger;
   readonly #world: QueuesRun['world'];
+  readonly #waits: QueuesRun['evidence']['groupWaits'];
   readonly #planned: Expectations;
   /** The handlers that have not yet reached their last step. */
   readonly #working = new Map<RunRecord, GroupedJob>();
-  readonly #startsMs: number[] = [];
+  readonly #starts: { readonly group: string | undefined; readonly atMs: number }[] = [];
   readonly #pauses: Span[] = [];
   readonly #resumes: Span[] = [];
   readonly #limits: (Span & { readonly process: QueueProcess })[] = [];
@@ -55,23 +67,31 @@ export class GroupLedger {
   constructor(run: QueuesRun, planned: Expectations) {
     this.#ledger = new JobLedger(run, planned.hasSteadyClocks);
     this.#world = run.world;
+    this.#waits = run.evidence.groupWaits;
     this.#planned = planned;
   }
 
   add(plan: JobPlan): GroupedJob {
-    const job = Object.assign(this.#ledger.add(plan.kind, plan.hasEffect), plan);
+    const job = Object.assign(this.#ledger.add(plan.kind, plan.hasEffect), plan, {
+      addedAtMs: this.#world.nowMs,
+    });
     this.jobs.push(job);
     this.#world.trace.line(this.#world.nowMs, 'queue', () => `job ${job.number} is ${JSON.stringify(plan)}`);
     return job;
   }
 
   begin(job: GroupedJob, process: QueueProcess, signal: AbortSignal): RunRecord {
-    const { hasSteadyClocks, isCalm, hasRate, fillsQuota } = this.#planned;
+    const { hasSteadyClocks, isCalm, hasRate, hasGroupRate, fillsQuota } = this.#planned;
     const run = this.#ledger.begin(job, process, signal);
     this.#working.set(run, job);
-    this.#startsMs.push(run.atMs);
-    // A full store may refuse the shared time of the rate.
-    if (hasSteadyClocks && hasRate && fillsQuota !== true) this.#judgeRate(job, run);
+    this.#starts.push({ group: job.group, atMs: run.atMs });
+    // A full store may refuse the keys by which workers share a rate.
+    if (hasSteadyClocks && fillsQuota !== true) {
+      if (hasRate) this.#judgeRate(job, this.#starts, rate);
+      if (hasGroupRate) this.#judgeGroupRate(job);
+    }
+    if (this.#hasWaitedFor(this.#pauses, job)) this.#waits.groupPauseWaits += 1;
+    if (this.#hasWaitedFor(this.#limits, job)) this.#waits.groupLimitWaits += 1;
     // A worker that has just thawed may act on what it knew before.
     if (process.hasStoppedSince(run.atMs - thawMs)) return run;
     if (hasSteadyClocks) this.#judgeGroup(job, run);
@@ -93,18 +113,18 @@ export class GroupLedger {
     job.cancelledAtMs = this.#world.nowMs;
   }
 
-  /** Notes that the queue is paused until the promise settles. */
-  paused(pause: Promise<void>): Promise<void> {
-    return this.#during(this.#pauses, pause);
+  /** Notes that the queue or the group is paused until the promise settles. */
+  paused(group: string | undefined, pause: Promise<void>): Promise<void> {
+    return this.#during(this.#pauses, group, pause);
   }
 
-  resuming<Result>(call: Promise<Result>): Promise<Result> {
-    return this.#during(this.#resumes, call);
+  resuming<Result>(group: string | undefined, call: Promise<Result>): Promise<Result> {
+    return this.#during(this.#resumes, group, call);
   }
 
   /** Notes a `RateLimitError`, and returns its delay. */
-  limit(process: QueueProcess, delayMs: number): number {
-    this.#limits.push({ process, fromMs: this.#world.nowMs, untilMs: this.#world.nowMs + delayMs });
+  limit(process: QueueProcess, group: string | undefined, delayMs: number): number {
+    this.#limits.push({ process, group, fromMs: this.#world.nowMs, untilMs: this.#world.nowMs + delayMs });
     return delayMs;
   }
 
@@ -133,10 +153,30 @@ export class GroupLedger {
     this.#ledger.judge(stored);
   }
 
-  #judgeRate(job: GroupedJob, { atMs }: RunRecord): void {
-    const spanMs = atMs - (this.#startsMs.at(-1 - rate.max) ?? -Infinity);
-    if (spanMs < rate.perMs - this.#planned.clockGapMs)
-      this.#ledger.object('job-rate', job, `is the last of ${rate.max + 1} starts within ${spanMs} ms`);
+  /** Returns the time in which the last `max` starts and the one before them have happened. */
+  #judgeRate(job: GroupedJob, starts: readonly { readonly atMs: number }[], { max, perMs }: Rate): number {
+    const spanMs = this.#world.nowMs - (starts.at(-1 - max)?.atMs ?? -Infinity);
+    if (spanMs < perMs - this.#planned.clockGapMs)
+      this.#ledger.object('job-rate', job, `is the last of ${max + 1} starts within ${spanMs} ms`);
+    return spanMs;
+  }
+
+  #judgeGroupRate(job: GroupedJob): void {
+    const groupRate = groupRateOf(job.group);
+    if (groupRate === undefined) return;
+    const spanMs = this.#judgeRate(
+      job,
+      this.#starts.filter(({ group }) => group === job.group),
+      groupRate,
+    );
+    if (spanMs < 1.2 * groupRate.perMs) this.#waits.groupRateWaits += 1;
+  }
+
+  /** Returns whether the job was added before the end of a span of its group, and starts for the first time since then. */
+  #hasWaitedFor(spans: readonly Span[], { group, addedAtMs, runs }: GroupedJob): boolean {
+    const sinceMs = runs.at(-2)?.atMs ?? addedAtMs;
+    const isBetween = (ms: number): boolean => sinceMs < ms && ms <= this.#world.nowMs;
+    return group !== undefined && spans.some((span) => span.group === group && isBetween(span.untilMs));
   }
 
   #judgeGroup(job: GroupedJob, { atMs }: RunRecord): void {
@@ -160,17 +200,20 @@ export class GroupLedger {
   }
 
   #judgeStop(job: GroupedJob, { atMs }: RunRecord): void {
-    const covers = ({ fromMs, untilMs }: Span): boolean => atMs > fromMs + noticeMs && atMs < untilMs;
-    if (this.#pauses.some(covers)) this.#ledger.object('job-stops', job, 'starts while the queue is paused');
+    const covers = ({ group = job.group, fromMs, untilMs }: Span): boolean =>
+      group === job.group && atMs > fromMs + noticeMs && atMs < untilMs;
+    if (this.#pauses.some(covers))
+      this.#ledger.object('job-stops', job, 'starts while the queue or its group is paused');
     // A resume ends a limit too, and a worker that dies or freezes may not have stored its limit.
-    const holds = ({ fromMs, process }: Span & { readonly process: QueueProcess }): boolean =>
-      !process.hasStoppedSince(fromMs) && !this.#resumes.some(({ untilMs }) => untilMs > fromMs);
+    const holds = ({ group, fromMs, process }: Span & { readonly process: QueueProcess }): boolean =>
+      !process.hasStoppedSince(fromMs) &&
+      !this.#resumes.some((resume) => resume.group === group && resume.untilMs > fromMs);
     if (this.#limits.some((limit) => covers(limit) && atMs < limit.untilMs - thawMs && holds(limit)))
       this.#ledger.object('job-stops', job, 'starts during the delay of a RateLimitError');
   }
 
-  #during<Result>(spans: Span[], task: Promise<Result>): Promise<Result> {
-    const span = { fromMs: this.#world.nowMs, untilMs: Infinity };
+  #during<Result>(spans: Span[], group: string | undefined, task: Promise<Result>): Promise<Result> {
+    const span = { group, fromMs: this.#world.nowMs, untilMs: Infinity };
     spans.push(span);
     return task.finally(() => (span.untilMs = this.#world.nowMs));
   }

@@ -1,13 +1,14 @@
 /**
  * Lets producers add jobs with groups and priorities to a queue whose workers are killed and frozen. They cancel some jobs, and wait
- * for the results of others, while an operator pauses the queue. In every second run the workers keep a rate.
+ * for the results of others, while an operator pauses the queue and its groups. In half of the runs the workers keep a rate,
+ * and in half of them a rate for each group.
  */
 import { type Job, JobResultError, RateLimitError, type Worker } from '@kv/queue';
 
 import type { Plan } from '../plan/plan.js';
 import type { PlannedQueue } from '../plan/profile.js';
 import { queueQuotaBytes } from '../plan/queue-profiles.js';
-import { concurrencyOf, type GroupedJob, GroupLedger, rate, resultOf } from './group-ledger.js';
+import { concurrencyOf, type GroupedJob, GroupLedger, groupRateOf, rate, resultOf } from './group-ledger.js';
 import { effectKeyOf, orderKeyOf } from './job-ledger.js';
 import { dayMs, leaseMs, outcomeOf, QueueFleet, type QueuesRun } from './queue-fleet.js';
 import type { QueueProcess } from './queue-process.js';
@@ -32,6 +33,7 @@ export class GroupedQueues {
   readonly #run: QueuesRun;
   readonly #planned: PlannedQueue;
   readonly #hasRate: boolean;
+  readonly #hasGroupRate: boolean;
   readonly #fleet: QueueFleet;
   readonly #ledger: GroupLedger;
   readonly #operator: QueueProcess;
@@ -44,16 +46,22 @@ export class GroupedQueues {
     this.#run = run;
     this.#planned = planned;
     this.#hasRate = seed % 2 === 0;
+    this.#hasGroupRate = seed % 4 < 2;
     this.#fleet = fleet;
     const clockGapMs = Math.max(...cluster.skewsMs) - Math.min(...cluster.skewsMs);
-    this.#ledger = new GroupLedger(run, { ...planned, hasRate: this.#hasRate, clockGapMs });
+    this.#ledger = new GroupLedger(run, {
+      ...planned,
+      hasRate: this.#hasRate,
+      hasGroupRate: this.#hasGroupRate,
+      clockGapMs,
+    });
     this.#operator = fleet.start(queueName);
     this.#tasks = [
       fleet.runHarmedWorkers(queueName, (process) => this.#work(process)),
       ...groupsOfProducers.map((groups) => this.#produce(fleet.start(queueName), groups)),
     ];
     if (planned.fillsQuota === true) this.#tasks.push(this.#fillQuota(safetyMs / 3));
-    else this.#tasks.push(this.#pauseAtTimes());
+    else this.#tasks.push(this.#pauseAtTimes([undefined]), this.#pauseAtTimes(['ordered:a', 'pair']));
     if (planned.isCalm === true) this.#tasks.push(runTurns(fleet, run));
   }
 
@@ -86,6 +94,7 @@ export class GroupedQueues {
       concurrency: 3,
       groupConcurrency: concurrencyOf,
       rate: this.#hasRate ? rate : undefined,
+      groupRate: this.#hasGroupRate ? groupRateOf : undefined,
       backoffMs: (_, error) => (error === fatal ? undefined : workerOptions.backoffMs()),
       onDead: ({ data }, tx) => tx.increment(effectKeyOf(Number(data)), 1),
     });
@@ -105,7 +114,9 @@ export class GroupedQueues {
       // The jobs of a bulk lie side by side in their lane, so a retry among them tests the order.
       const mustRetry = record.kind === 'bulk' && record.number % 3 === 0 && job.attempt === 1;
       if (mustRetry || (draw > 0.03 && draw < 0.1)) throw new Error('the handler fails');
-      if (draw > 0.1 && draw < 0.15) throw new RateLimitError(this.#ledger.limit(process, 1_500));
+      if (draw > 0.1 && draw < 0.15) throw new RateLimitError(this.#ledger.limit(process, undefined, 1_500));
+      if (draw > 0.2 && draw < 0.27)
+        throw new RateLimitError(this.#ledger.limit(process, job.group, 1_500), { group: job.group });
       if (record.hasEffect) {
         await job.complete((tx) => {
           tx.increment(effectKeyOf(record.number), 1);
@@ -165,16 +176,20 @@ export class GroupedQueues {
     else if (outcome === 'unknown') job.cancel = 'unknown';
   }
 
-  async #pauseAtTimes(): Promise<void> {
+  /** Pauses one of these groups at a time, where `undefined` is the whole queue. */
+  async #pauseAtTimes(groups: readonly (string | undefined)[]): Promise<void> {
     const { random } = this.#fleet;
     const operator = this.#operator;
     const succeeds = (call: Promise<unknown>) => call.then(() => 'ok', outcomeOf).then((end) => end === 'ok');
     while (this.#fleet.hasFaults) {
       await operator.sleep(2_000 + random.below(5_000));
+      const group = random.pick(groups);
+      const options = group === undefined ? {} : { group };
       // The resume must follow a pause that has taken effect, or a late pause would last for ever.
-      while (!(await succeeds(operator.queue.pause()))) await operator.sleep(500);
-      await this.#ledger.paused(operator.sleep(1_000 + random.below(2_000)));
-      while (!(await this.#ledger.resuming(succeeds(operator.queue.resume())))) await operator.sleep(500);
+      while (!(await succeeds(operator.queue.pause(options)))) await operator.sleep(500);
+      await this.#ledger.paused(group, operator.sleep(1_000 + random.below(2_000)));
+      while (!(await this.#ledger.resuming(group, succeeds(operator.queue.resume(options)))))
+        await operator.sleep(500);
     }
   }
 

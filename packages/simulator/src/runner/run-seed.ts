@@ -39,6 +39,7 @@ export async function runSeed(seed: number, options: SeedOptions): Promise<SeedR
     ...result,
     ...result.figures,
     ...result.proposals,
+    ...result.groupWaits,
     deletes: history.purges === true ? history.operations.filter(({ kind }) => kind === 'delete').length : 0,
     events: result.events + (again?.events ?? 0),
     linearizableClusters: verdict.linearizable.clusters,
