@@ -1,5 +1,8 @@
-import { consoleRereadMs, consoleRestFactor } from '../limits.js';
+import { consoleRereadMs } from '../limits.js';
 import type { Clock } from '../ports.js';
+
+/** After a slow read the node rests this many times as long as the read took, so that a console takes a small share of a node's time. */
+const consoleRestFactor = 4;
 
 /** The result of a costly read that consoles poll. It is read again only on demand, and only after a rest. */
 export class CachedRead<Value> {

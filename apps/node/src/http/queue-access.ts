@@ -9,16 +9,17 @@ import {
   type RepeatingJob,
 } from '@kv/queue';
 
-import {
-  consoleJobCountMax,
-  consoleJobsMax,
-  consoleJobTextLengthMax,
-  consoleSchedulesMs,
-} from '../limits.js';
+import { consoleJobsMax, consoleJobTextLengthMax } from '../limits.js';
 import type { NodePorts } from '../ports.js';
 import { LocalStore, type LocalStorePorts } from './local-store.js';
 
 type Ports = LocalStorePorts & Pick<NodePorts, 'clock' | 'random'>;
+
+/** The search for a queue's schedules reads all its ids, so the console gives it up after this time. */
+const consoleSchedulesMs = 1_500;
+
+/** The console counts the jobs of a queue in each state up to this number. */
+const consoleJobCountMax = 10_000;
 
 export class QueueAccess {
   readonly #store: QueueStore;

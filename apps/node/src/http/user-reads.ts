@@ -6,7 +6,6 @@ import { KvError } from '@kv/errors';
 import type { UsageResponse } from '@kv/proto';
 import type { QueueStats } from '@kv/queue';
 
-import { consoleFirstReadWaitMs, consoleQueuesTimeoutMs, consoleReadsKeptMs } from '../limits.js';
 import { timeoutMetadataKey } from '../messages/call-options.js';
 import { noBytes } from '../messages/wire-bytes.js';
 import type { NodePorts } from '../ports.js';
@@ -29,6 +28,18 @@ interface Reads {
   readonly opened: Map<string, CachedRead<DatedStats & QueueView>>;
   cancelEviction?: () => void;
 }
+
+/**
+ * The time in which the console reads all job queues, or reads or changes one.
+ * It is the default of `kv doctor`, so both check about as many queues.
+ */
+const consoleQueuesTimeoutMs = 5_000;
+
+/** The overview waits this long for a user's first read of the queues, and then says that it is still checking them. */
+const consoleFirstReadWaitMs = 500;
+
+/** What was read for a user is dropped when that user's consoles have not asked for this long. It exceeds the longest rest. */
+const consoleReadsKeptMs = 30_000;
 
 /** The first range waits for the nodes to sort their keys, which may take longer than a request usually gets. */
 const metadata = new Map([[timeoutMetadataKey, String(2 * consoleQueuesTimeoutMs)]]);
