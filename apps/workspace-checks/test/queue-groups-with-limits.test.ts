@@ -13,7 +13,7 @@ const jobsOf = (count: number, group: string) => range(count).map((data) => ({ d
 const sum = (numbers: readonly number[]) => numbers.reduce((total, number) => total + number, 0);
 
 async function onNodes<Result>(nodes: number, scenario: (world: World) => Promise<Result>): Promise<Result> {
-  return (await simulateDrawn({ seed: 1, nodes, partitions: 16, scenario })).result;
+  return (await simulateDrawn({ seed: 1, nodes, scenario })).result;
 }
 
 function startWorkers(world: World, count: number, handler: Handler<number>, options: WorkerOptions) {
@@ -171,7 +171,7 @@ it.each([1, 3])('a new job of a lane does not make %i workers download its runni
     await queue.addMany(range(60).map(() => ({ data: large, priority: 1 })));
     await until(world, () => started === 60);
     const addSlowly = async (count: number) => {
-      for (const _ of range(count))
+      for (let added = 0; added < count; added += 1)
         await Promise.all([queue.add(large, { priority: 1 }), world.sleep(1_500)]);
     };
     await addSlowly(5);

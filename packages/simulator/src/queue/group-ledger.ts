@@ -35,6 +35,11 @@ interface Span {
   untilMs: number;
 }
 
+interface Limit extends Span {
+  readonly process: QueueProcess;
+  readonly job: GroupedJob;
+}
+
 export const rate = { max: 6, perMs: 1_000 };
 
 /** While the nodes are healthy, every worker has heard of a pause, a limit or a cancel after this time. */
@@ -62,7 +67,7 @@ export class GroupLedger {
   readonly #starts: { readonly group: string | undefined; readonly atMs: number }[] = [];
   readonly #pauses: Span[] = [];
   readonly #resumes: Span[] = [];
-  readonly #limits: (Span & { readonly process: QueueProcess })[] = [];
+  readonly #limits: Limit[] = [];
 
   constructor(run: QueuesRun, planned: Expectations) {
     this.#ledger = new JobLedger(run, planned.hasSteadyClocks);
@@ -123,8 +128,14 @@ export class GroupLedger {
   }
 
   /** Notes a `RateLimitError`, and returns its delay. */
-  limit(process: QueueProcess, group: string | undefined, delayMs: number): number {
-    this.#limits.push({ process, group, fromMs: this.#world.nowMs, untilMs: this.#world.nowMs + delayMs });
+  limit(job: GroupedJob, process: QueueProcess, group: string | undefined, delayMs: number): number {
+    this.#limits.push({
+      job,
+      process,
+      group,
+      fromMs: this.#world.nowMs,
+      untilMs: this.#world.nowMs + delayMs,
+    });
     return delayMs;
   }
 
@@ -205,10 +216,12 @@ export class GroupLedger {
     if (this.#pauses.some(covers))
       this.#ledger.object('job-stops', job, 'starts while the queue or its group is paused');
     // A resume ends a limit too, and a worker that dies or freezes may not have stored its limit.
-    const holds = ({ group, fromMs, process }: Span & { readonly process: QueueProcess }): boolean =>
+    const holds = ({ group, fromMs, process }: Limit): boolean =>
       !process.hasStoppedSince(fromMs) &&
       !this.#resumes.some((resume) => resume.group === group && resume.untilMs > fromMs);
-    if (this.#limits.some((limit) => covers(limit) && atMs < limit.untilMs - thawMs && holds(limit)))
+    // The refused job itself must wait from the first moment on.
+    const stops = (limit: Limit): boolean => limit.job === job || covers(limit);
+    if (this.#limits.some((limit) => stops(limit) && atMs < limit.untilMs - thawMs && holds(limit)))
       this.#ledger.object('job-stops', job, 'starts during the delay of a RateLimitError');
   }
 

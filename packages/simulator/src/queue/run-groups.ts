@@ -114,9 +114,11 @@ export class GroupedQueues {
       // The jobs of a bulk lie side by side in their lane, so a retry among them tests the order.
       const mustRetry = record.kind === 'bulk' && record.number % 3 === 0 && job.attempt === 1;
       if (mustRetry || (draw > 0.03 && draw < 0.1)) throw new Error('the handler fails');
-      if (draw > 0.1 && draw < 0.15) throw new RateLimitError(this.#ledger.limit(process, undefined, 1_500));
-      if (draw > 0.2 && draw < 0.27)
-        throw new RateLimitError(this.#ledger.limit(process, job.group, 1_500), { group: job.group });
+      // From a job's fourth refusal on, the other jobs need not wait.
+      if (job.refusals < 3 && ((draw > 0.1 && draw < 0.15) || (draw > 0.2 && draw < 0.27))) {
+        const group = draw < 0.15 ? undefined : job.group;
+        throw new RateLimitError(this.#ledger.limit(record, process, group, 1_500), { group });
+      }
       if (record.hasEffect) {
         await job.complete((tx) => {
           tx.increment(effectKeyOf(record.number), 1);

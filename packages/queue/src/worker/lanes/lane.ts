@@ -108,7 +108,7 @@ export class Lane {
         from: isOrdered ? earlier(marks.floor, this.#settled) : marks.floor,
         settled: isOrdered ? inLane(this.name, settled) : undefined,
         stored,
-        held: (this.#held ??= new Map()),
+        held: (this.#held ??= new Map<string, HeldJob>()),
         rivals: isOrdered ? [] : rivals,
       });
       this.#settled = settled;
