@@ -430,6 +430,9 @@ importers:
       '@kv/proto':
         specifier: workspace:*
         version: link:../../proto
+      '@kv/queue':
+        specifier: workspace:*
+        version: link:../../packages/queue
       '@kv/replication':
         specifier: workspace:*
         version: link:../../packages/replication

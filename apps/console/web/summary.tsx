@@ -6,7 +6,11 @@ import type { Cluster } from './use-cluster.ts';
 export function Summary({ overview: { nodes, partitions }, ring, samples }: Cluster) {
   const serving = new Set(nodes.filter(({ status }) => status?.serving).map(({ number }) => number));
   const { withoutQuorum: lost, lackingCopy: short } = partitions;
-  const missing = nodes.filter(({ number }) => !serving.has(number)).map(({ id }) => id);
+  const missing = nodes
+    .filter(({ number, isStarting }) => !serving.has(number) && isStarting !== true)
+    .map(({ id }) => id);
+  const starting = nodes.filter(({ isStarting }) => isStarting).map(({ id }) => id);
+  const otherwise = starting.length > 0 ? `joining: ${someOf(starting)}` : 'none is missing';
   const rebuilding = sum(
     nodes.map(
       ({ status }) => (status?.damagedPartitions.length ?? 0) - (status?.refused?.partitions.length ?? 0),
@@ -20,7 +24,7 @@ export function Summary({ overview: { nodes, partitions }, ring, samples }: Clus
         name="Nodes"
         tone={missing.length > 0 ? 'bad' : ''}
         figure={`${serving.size} of ${nodes.length} serve`}
-        note={missing.length > 0 ? `missing: ${someOf(missing)}` : 'none is missing'}
+        note={missing.length > 0 ? `missing: ${someOf(missing)}` : otherwise}
       />
       <Tile
         name="Partitions"

@@ -1,10 +1,10 @@
-import { useLayoutEffect, useState } from 'preact/hooks';
+import { useLayoutEffect, useMemo, useState } from 'preact/hooks';
 
-import type { Encoding, ValueView } from '../src/api.js';
+import type { Encoding, ValueText, ValueView } from '../src/api.js';
 import { fragile } from '../src/value-text.ts';
 import { formatBytes, formatTime } from './format.ts';
 import type { KeyEditor } from './key-editor.ts';
-import { insertedBy, insertEscaped } from './pasting.ts';
+import { insertedBy, insertEscaped, PasteHistory } from './pasting.ts';
 
 interface FieldProps {
   readonly editor: KeyEditor;
@@ -23,11 +23,13 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
   const { draft, stored } = editor.state;
   const { text, encoding } = editor.shown;
   const isCut = draft === undefined && stored?.isCut === true;
+  const isEncoded = stored?.found === true && stored.encoding !== 'plain' && encoding !== 'plain';
   const [paste, setPaste] = useState<keyof typeof pasteNotes>();
   const isEscapedDraft = draft?.encoding === 'escaped';
   useLayoutEffect(() => {
     if (!isEscapedDraft) setPaste(undefined);
   }, [editor, isEscapedDraft]);
+  const pastes = useMemo(() => new PasteHistory<ValueText>((each) => each.text), [editor]);
   const onInsert = (event: Parameters<typeof insertEscaped>[0]): void => {
     // Base64 ignores line ends, and is refused if it has other hidden characters.
     if (encoding === 'base64') return;
@@ -35,7 +37,9 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
     const keepsBackslashes = paste === 'escaped' && event.type === 'paste';
     const escaped = insertEscaped(event, fragile, encoding === 'escaped', keepsBackslashes);
     if (escaped !== undefined) {
-      editor.edit({ text: escaped, encoding: 'escaped' });
+      const after = { text: escaped, encoding: 'escaped' } as const;
+      pastes.add({ before: editor.shown, after });
+      editor.edit(after);
       setPaste('escaped');
     } else if (encoding === 'escaped' && /\\.|.\\/s.test(insertedBy(event))) setPaste('backslashes');
   };
@@ -46,6 +50,7 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
         <textarea
           value={text}
           onInput={(event) => editor.edit({ text: event.currentTarget.value, encoding })}
+          onKeyDown={(event) => pastes.travel(event, (reached) => editor.edit(reached))}
           onPaste={onInsert}
           onBeforeInput={onInsert}
           readOnly={isCut || !isEditable}
@@ -79,15 +84,18 @@ export function ValueField({ editor, isEditable }: FieldProps & { readonly isEdi
           </button>
         </p>
       )}
-      {isEditable &&
-        (isCut || (stored?.found === true && stored.encoding !== 'plain' && encoding !== 'plain')) && (
-          <p>
-            <button type="button" onClick={() => editor.edit({ text: '', encoding: 'plain' })}>
-              Replace with new text
-            </button>
-          </p>
-        )}
+      {isEditable && (isCut || isEncoded) && <Replace editor={editor} />}
     </>
+  );
+}
+
+function Replace({ editor }: FieldProps) {
+  return (
+    <p>
+      <button type="button" onClick={() => editor.edit({ text: '', encoding: 'plain' })}>
+        Replace with new text
+      </button>
+    </p>
   );
 }
 

@@ -1,6 +1,6 @@
 /** Groups, rates and results of the job queue under a quota that stays full. */
 import { afterEach, expect, it } from '@jest/globals';
-import { Queue } from '@kv/queue';
+import { Queue, RateLimitError } from '@kv/queue';
 import { testCluster, type TestCluster } from '@kv/simulator';
 
 let cluster: TestCluster;
@@ -64,6 +64,19 @@ it('ends a job whose result does not fit, and says that the result was not kept'
   expect(runs).toBe(1);
 });
 
+it('drains a group at its rate, and lists the job that has died there', async () => {
+  const { queue, until } = await fullQueue(range(4).map((data) => ({ data, group: 'a' })));
+  const startsMs: number[] = [];
+  const handler = (data: number) => {
+    startsMs.push(cluster.clock.monotonicMs());
+    if (data === 0) throw new Error('refused');
+  };
+  queue.work(handler, { ...quiet, attempts: 1, groupRate: { max: 2, perMs: 300 } });
+  await until(() => startsMs.length === 4);
+  expect(startsMs[2]! - startsMs[0]!).toBeGreaterThanOrEqual(300);
+  expect(await Array.fromAsync(queue.jobs({ state: 'dead' }))).toMatchObject([{ data: 0 }]);
+});
+
 it('cancels a job and removes a group', async () => {
   const { queue } = await fullQueue(range(3).map((data) => ({ data, id: `${data}`, group: 'a' })));
   expect([
@@ -71,6 +84,19 @@ it('cancels a job and removes a group', async () => {
     await queue.removeGroup('a'),
     await Array.fromAsync(queue.jobs()),
   ]).toEqual([true, 2, []]);
+});
+
+it('drains behind a job that is always refused, although there is no room to count its refusals', async () => {
+  const { queue, until } = await fullQueue([{ data: 0 }, { data: 1 }]);
+  const attempts = new Set<number>();
+  let isDone = false;
+  queue.work((data, { attempt }) => {
+    attempts.add(attempt);
+    if (data === 0) throw new RateLimitError(0);
+    isDone = true;
+  }, quiet);
+  await until(() => isDone);
+  expect([attempts, (await queue.counts()).dead]).toEqual([new Set([1]), 0]);
 });
 
 it('stores the writes of onDead once there is room for them', async () => {

@@ -8,8 +8,11 @@ const readMsMax = 250;
 
 /** The times by which workers share lanes. They grow with the latency, or an overloaded store would get ever more work. */
 export class Timing {
+  /** The store's time is ahead of this worker's estimate by at most this, as the last write of a permit has shown. */
+  lagMs = 0;
   readonly #roster: Roster;
   #readMs = 0;
+  #writeMs: number | undefined;
 
   constructor(roster: Roster) {
     this.#roster = roster;
@@ -17,6 +20,15 @@ export class Timing {
 
   noteRead(durationMs: number): void {
     this.#readMs += (Math.min(durationMs, readMsMax) - this.#readMs) * readWeight;
+  }
+
+  noteWrite(durationMs: number): void {
+    this.#writeMs = this.writeMs + (Math.min(durationMs, readMsMax) - this.writeMs) * readWeight;
+  }
+
+  /** About how long a conditional write takes. */
+  get writeMs(): number {
+    return this.#writeMs ?? this.#latencyMs;
   }
 
   /** An idle worker leaves a lane to the worker before it for this long. */
