@@ -70,6 +70,7 @@ export const longTests = [
   'apps/cli/test/whole-restores.test.ts',
   'apps/node/test/access-matrix.test.ts',
   'apps/node/test/console-list.test.ts',
+  'apps/node/test/console-reads.test.ts',
   'apps/node/test/damaged-files.test.ts',
   'apps/node/test/distance.test.ts',
   'apps/node/test/drift.test.ts',
