@@ -80,15 +80,18 @@ it('knows a dead job for its keepIdMs, although its id is free, and forgets it w
   expect([(await queue.get('reused'))?.state, await queue.get('removed')]).toEqual(['waiting', undefined]);
 });
 
-it('lets onDead add a job under the id of the dead one', async () => {
+it('keeps the state of a dead job beside onDead, unless that adds a job under its id', async () => {
   const { queue } = await embeddedQueue<number>();
-  await queue.add(0, { id: 'a', keepIdMs: 1e9 });
+  await queue.addMany(['a', 'b'].map((id) => ({ data: 0, id, keepIdMs: 1e9 })));
   queue.work(() => Promise.reject(new Error('no route')), {
     ...quickRetries,
-    onDead: (_, tx) => queue.in(tx).add(1, { id: 'a', delayMs: 1e9 }),
+    onDead: ({ id }, tx) => id === 'a' && queue.in(tx).add(1, { id: 'a', delayMs: 1e9 }),
   });
-  await until(async () => (await queue.stats()).dead === 1);
-  expect(await queue.get('a')).toMatchObject({ state: 'delayed' });
+  await until(async () => (await queue.stats()).dead === 2);
+  expect([await queue.get('a'), await queue.get('b')]).toMatchObject([
+    { state: 'delayed' },
+    { state: 'dead' },
+  ]);
 });
 
 it('retries a job that does not fit the schema like any other, and runs the next', async () => {
