@@ -49,6 +49,7 @@ export const longTests = [
   'apps/workspace-checks/test/queue-groups',
   'apps/workspace-checks/test/queue-healthy-jobs.test.ts',
   'apps/workspace-checks/test/queue-in-a-cluster.test.ts',
+  'apps/workspace-checks/test/queue-stalls.test.ts',
   'packages/ring/src/claim-groups.test.ts',
   'packages/ring/test/changes.test.ts',
   'packages/storage/src/backup/back-up.test.ts',
