@@ -9,7 +9,7 @@ afterEach(() => cluster.stop());
 const quiet = { onError: () => undefined };
 const range = (count: number) => Array.from({ length: count }, (_, index) => index);
 
-async function fullQueue(jobs: Parameters<Queue<number>['addMany']>[0]) {
+async function fullQueue(jobs: Parameters<Queue<number>['addMany']>[0], pausedGroups: string[] = []) {
   cluster = await testCluster({ nodes: 1, quotas: { 'queue:': 100_000 }, time: 'ticking' });
   const { clock, timers } = cluster;
   const client = cluster.client();
@@ -17,6 +17,7 @@ async function fullQueue(jobs: Parameters<Queue<number>['addMany']>[0]) {
   async function until(isReached: () => unknown) {
     while (!(await isReached())) await new Promise<void>((resolve) => timers.after(10, resolve));
   }
+  for (const group of pausedGroups) await queue.pause({ group });
   await queue.addMany(jobs);
   await client.put('queue:ballast', 'x'.repeat(200_000), { ignoreQuota: true });
   await until(() =>
@@ -75,6 +76,24 @@ it('drains a group at its rate, and lists the job that has died there', async ()
   await until(() => startsMs.length === 4);
   expect(startsMs[2]! - startsMs[0]!).toBeGreaterThanOrEqual(300);
   expect(await Array.fromAsync(queue.jobs({ state: 'dead' }))).toMatchObject([{ data: 0 }]);
+});
+
+it('lists and counts a job that has died behind older groups with large jobs, also after its worker has stopped', async () => {
+  const paused = ['a', 'b', 'c'];
+  const data = 'x'.repeat(300_000) as unknown as number;
+  const jobs = [
+    ...paused.map((group) => ({ data, group })),
+    ...range(2).map((data) => ({ data, group: 'z' })),
+  ];
+  const { queue, until } = await fullQueue(jobs, paused);
+  let runs = 0;
+  const worker = queue.work(() => Promise.reject(new Error(`run ${(runs += 1)}`)), { ...quiet, attempts: 1 });
+  await until(() => runs === 2);
+  await worker.close();
+  expect(await Array.fromAsync(queue.dead())).toMatchObject(
+    [0, 1].map((data) => ({ data, error: expect.stringContaining('too full') })),
+  );
+  expect(await queue.counts()).toMatchObject({ dead: 2, waiting: 3 });
 });
 
 it('cancels a job and removes a group', async () => {

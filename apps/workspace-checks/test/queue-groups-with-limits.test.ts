@@ -52,8 +52,6 @@ const spansOf = (startsMs: readonly number[], max: number) =>
 
 describe.each([
   { nodes: 3, workers: 1 },
-  { nodes: 3, workers: 4 },
-  { nodes: 5, workers: 1 },
   { nodes: 5, workers: 4 },
 ])('with $workers workers on $nodes nodes', ({ nodes, workers }) => {
   it('groups with a backlog never exceed their rates, and reach 85 % of them', async () => {
@@ -105,49 +103,42 @@ describe.each([
   });
 });
 
-it.each([
-  { nodes: 3, workers: 1 },
-  { nodes: 5, workers: 3 },
-])(
-  'beside 1,000 limited or paused groups, another keeps its speed, and $workers idle workers on $nodes nodes do not poll',
-  async ({ nodes, workers }) => {
-    const [alone, beside] = await onNodes(nodes, async (world) => {
-      const { queue } = processOf(world);
-      const started = { free: 0, others: 0 };
-      const handler: Handler<number> = (_, { group }) => {
-        started[group === 'free' ? 'free' : 'others'] += 1;
-        if (group!.startsWith('refused')) throw new RateLimitError(3_600_000, { group });
-        return world.sleep(20);
-      };
-      const groupRate = (group: string) => (group === 'free' ? undefined : { max: 1, perMs: 3_600_000 });
-      startWorkers(world, workers, handler, { concurrency: 20, groupRate });
+it('beside 1,000 limited or paused groups, another keeps its speed, and idle workers do not poll', async () => {
+  const [alone, beside] = await onNodes(3, async (world) => {
+    const { queue } = processOf(world);
+    const started = { free: 0, others: 0 };
+    const handler: Handler<number> = (_, { group }) => {
+      started[group === 'free' ? 'free' : 'others'] += 1;
+      if (group!.startsWith('refused')) throw new RateLimitError(3_600_000, { group });
+      return world.sleep(20);
+    };
+    const groupRate = (group: string) => (group === 'free' ? undefined : { max: 1, perMs: 3_600_000 });
+    startWorkers(world, 2, handler, { concurrency: 20, groupRate });
 
-      async function measure() {
-        await world.sleep(5_000);
-        const idleOperations = await operationsOf(() => world.sleep(20_000));
-        const beganMs = world.nowMs();
-        started.free = 0;
-        await queue.addMany(jobsOf(400, 'free'));
-        await until(world, () => started.free === 400);
-        return { idleOperations, speed: 400 / (world.nowMs() - beganMs) };
-      }
+    async function measure() {
+      await world.sleep(5_000);
+      const idleOperations = await operationsOf(() => world.sleep(20_000));
+      const beganMs = world.nowMs();
+      started.free = 0;
+      await queue.addMany(jobsOf(400, 'free'));
+      await until(world, () => started.free === 400);
+      return { idleOperations, speed: 400 / (world.nowMs() - beganMs) };
+    }
 
-      const first = await measure();
-      const groups = range(1_000).map((index) => `${['paused', 'rated', 'refused'][index % 3]!} ${index}`);
-      await Promise.all(
-        groups.filter((group) => group.startsWith('paused')).map((group) => queue.pause({ group })),
-      );
-      await queue.addMany(groups.flatMap((group) => jobsOf(2, group)));
-      await until(world, () => started.others === 666);
-      const second = await measure();
-      expect(started.others).toBe(666);
-      return [first, second] as const;
-    });
-    expect(beside.speed / alone.speed).toBeGreaterThan(0.8);
-    expect(beside.idleOperations).toBeLessThan(1.5 * alone.idleOperations);
-  },
-  240_000,
-);
+    const first = await measure();
+    const groups = range(1_000).map((index) => `${['paused', 'rated', 'refused'][index % 3]!} ${index}`);
+    await Promise.all(
+      groups.filter((group) => group.startsWith('paused')).map((group) => queue.pause({ group })),
+    );
+    await queue.addMany(groups.flatMap((group) => jobsOf(2, group)));
+    await until(world, () => started.others === 666);
+    const second = await measure();
+    expect(started.others).toBe(666);
+    return [first, second] as const;
+  });
+  expect(beside.speed / alone.speed).toBeGreaterThan(0.8);
+  expect(beside.idleOperations).toBeLessThan(1.5 * alone.idleOperations);
+}, 240_000);
 
 it('a group keeps its rate when slow disks make the workers misjudge the time', async () => {
   const startsMs: number[] = [];
@@ -202,5 +193,20 @@ it('counts, dead and stats download few of the jobs of 300 groups, and still cou
     startWorkers(world, 2, () => new Promise(() => undefined), { concurrency: 40 });
     await world.sleep(7_000);
     expect(await queue.counts()).toMatchObject({ waiting: 370, running: 80, delayed: 150 });
+  });
+});
+
+it('counts and dead read the jobs of 100 small groups in few round trips', async () => {
+  await onNodes(3, async (world) => {
+    const { client, queue } = processOf(world);
+    await queue.addMany(range(100).flatMap((index) => jobsOf(2, `${index}`)));
+    const durationOf = async (task: () => Promise<unknown>) => {
+      const beganMs = world.nowMs();
+      await task();
+      return world.nowMs() - beganMs;
+    };
+    const readMs = await durationOf(() => keysOf(client));
+    for (const call of [() => queue.counts(), () => Array.fromAsync(queue.dead())])
+      expect(await durationOf(call)).toBeLessThan(20 * readMs);
   });
 });

@@ -52,7 +52,7 @@ export async function* listJobs(
       if (state === undefined || job.state === state) yield job;
     if (state !== undefined) return;
   }
-  for await (const { diedAtMs, ...job } of deadJobs.list({ left: Infinity }))
+  for await (const { diedAtMs, ...job } of deadJobs.list())
     if (group === undefined || job.group === group)
       yield { ...job, state: 'dead', dueAtMs: diedAtMs, progress: undefined };
 }

@@ -1,5 +1,6 @@
 /** Reads the first jobs of a queue or of its lanes, and passes over the backlogs behind them. */
 import { textOf } from '@kv/arguments';
+import { physicalMs } from '@kv/hlc';
 
 import { before, endOf, laneOf, stateOf, type StoredJob, timeOf } from './layout.js';
 import type { Tables } from './tables.js';
@@ -14,6 +15,13 @@ export interface FrontJob extends KeyedJob {
   readonly isLast: boolean;
 }
 
+/** The keys of the first jobs of a lane. */
+export interface LaneFront {
+  readonly keys: readonly string[];
+  /** Whether further jobs may follow. */
+  readonly mayGoOn: boolean;
+}
+
 /** A front ends with a row of unclaimed jobs. That row has this many jobs for each worker, because the shares of workers interleave. */
 const rowJobsPerWorker = 8;
 
@@ -23,14 +31,16 @@ const rowLengthMin = 256 * 1024;
 /** One read of the front has at most this many times the jobs of the read before it, in case larger jobs follow. */
 const pageGrowthMax = 4;
 
-/** One read costs about as much as downloading this many bytes. */
-const readLength = 2_048;
+/** A write this long after a job was due is _late_. Adding a job seldom takes so long, so most late writes are those of workers. */
+export const lateWriteMs = 1_000;
+
+const lanesAtOnce = 64;
 
 const jobsPerPageMax = 256;
 const keysPerPage = { short: 8, long: 512 };
 
 /** Lanes with more keys than this are passed with one short read each. Every so many reads are long, in case small lanes follow. */
-const longLaneKeys = 32;
+const longLaneKeys = 128;
 const longPageEvery = 16;
 
 /** Yields the first plain jobs before the bound, among which are those that workers have claimed. */
@@ -63,27 +73,45 @@ export async function* frontOf(
 }
 
 /**
- * Yields the jobs of the lanes that workers have claimed, and that are still in their place. Those jobs tend to be the oldest, so it
- * begins with the oldest lanes. The other jobs that it reads use up the budget, and it gives up when that is below 0.
+ * Yields the jobs of the lanes that workers have claimed, and that are still in their place. It downloads the first jobs of the oldest
+ * lanes until the budget is used up. From then on, it downloads only those whose versions show a late write.
  */
 export async function* claimedInLanes(
   tables: Tables,
   workers: number,
-  budget: { left: number },
+  budget = newBudget(),
 ): AsyncGenerator<KeyedJob> {
-  const rowJobsMin = rowJobsPerWorker * Math.max(workers, 1);
-  for (const head of await oldestHeads(tables)) {
-    let row = 0;
-    for await (const { key, job } of jobsFrom(tables, head)) {
-      row = wasClaimed(job) ? 0 : row + 1;
-      if (row === 0) yield { key, job };
-      else budget.left -= lengthOf(key, job) + (key === head ? readLength : 0);
-      // A search that finds dead jobs goes on, so that all of them can be listed.
-      if (stateOf(job).phase === 'dead') budget.left = Math.max(budget.left, rowLengthMin);
-      if (budget.left < 0) return;
-      if (row === rowJobsMin) break;
+  async function ifClaimed(key: string): Promise<KeyedJob | undefined> {
+    const metadata = await tables.metadataOf(key);
+    if (metadata === undefined) return undefined;
+    const lateMs = physicalMs(metadata.version.timestamp) - timeOf(key);
+    if (lateMs < lateWriteMs) {
+      // A job that was stored long before it is due has not been claimed.
+      if (lateMs < -lateWriteMs || budget.left < 0) return undefined;
+      budget.left -= key.length + metadata.valueBytes;
+    }
+    const job = (await tables.laneJobs.getEntry(key, tables.options.read))?.value;
+    return job && wasClaimed(job) ? { key, job } : undefined;
+  }
+
+  async function claimedIn({ keys, mayGoOn }: LaneFront): Promise<KeyedJob[]> {
+    const claimed = [];
+    for (let row = 0; ;) {
+      for (const job of await Promise.all(keys.map(ifClaimed))) {
+        row = job === undefined ? row + 1 : 0;
+        if (job !== undefined) claimed.push(job);
+      }
+      const shares = claimed.length > 0 || budget.left >= 0 ? Math.max(workers, 1) : 1;
+      if (!mayGoOn || row >= rowJobsPerWorker * shares) return claimed;
+      const limit = Math.min(Math.max(rowJobsPerWorker, row, claimed.length), jobsPerPageMax);
+      const range = { gt: keys.at(-1), lt: endOf(laneOf(keys[0]!)), limit, ...tables.options.read };
+      keys = await Array.fromAsync(tables.laneJobs.keys(range), textOf);
+      mayGoOn = keys.length === limit;
     }
   }
+
+  const fronts = await oldestFronts(tables);
+  while (fronts.length > 0) yield* (await Promise.all(fronts.splice(0, lanesAtOnce).map(claimedIn))).flat();
 }
 
 export function newBudget(): { left: number } {
@@ -101,14 +129,20 @@ export async function* jobsFrom(tables: Tables, head: string): AsyncGenerator<Ke
   }
 }
 
-/** Returns the key of the first job of each lane, the oldest first. */
-export async function oldestHeads(tables: Tables): Promise<string[]> {
-  return (await Array.fromAsync(headsOfLanes(tables))).flat().sort((a, b) => timeOf(a) - timeOf(b));
+/** Returns the fronts of all lanes, the oldest first. */
+export async function oldestFronts(tables: Tables): Promise<LaneFront[]> {
+  const fronts = (await Array.fromAsync(frontsOfLanes(tables))).flat();
+  return fronts.sort((a, b) => timeOf(a.keys[0]!) - timeOf(b.keys[0]!));
 }
 
-/** Yields the key of the first job of each lane, in one list for each read. */
-export async function* headsOfLanes(tables: Tables): AsyncGenerator<string[]> {
-  for await (const keys of keysOfLanes(tables, (last) => endOf(laneOf(last)))) yield headsAmong(keys);
+/** Yields the front of each lane, in one list for each read. */
+export async function* frontsOfLanes(tables: Tables): AsyncGenerator<LaneFront[]> {
+  for await (const page of keysOfLanes(tables, (last) => endOf(laneOf(last)))) {
+    yield Array.from(Map.groupBy(page, laneOf).values(), (keys) => ({
+      keys: keys.slice(0, rowJobsPerWorker),
+      mayGoOn: keys.length > rowJobsPerWorker || keys.at(-1) === page.at(-1),
+    }));
+  }
 }
 
 /** Yields keys of the lanes, in one list for each read. `boundAfter` gets the last key of a read, and says where the next one begins. */
@@ -122,7 +156,7 @@ export async function* keysOfLanes(
     yield keys;
     if (keys.length < limit) return;
     gt = boundAfter(keys.at(-1)!);
-    const hasLongLanes = headsAmong(keys).length <= Math.ceil(limit / longLaneKeys);
+    const hasLongLanes = new Set(keys.map(laneOf)).size <= Math.ceil(limit / longLaneKeys);
     const isShort = hasLongLanes && gt !== keys.at(-1) && reads % longPageEvery !== 0;
     limit = isShort ? keysPerPage.short : keysPerPage.long;
   }
@@ -131,10 +165,6 @@ export async function* keysOfLanes(
 /** Returns about how many bytes a download of the job takes. */
 export function lengthOf(key: string, { state, data }: StoredJob): number {
   return key.length + state.length + (data?.length ?? 0);
-}
-
-function headsAmong(keys: readonly string[]): string[] {
-  return keys.filter((key, index) => laneOf(key) !== laneOf(keys[index - 1] ?? ''));
 }
 
 function wasClaimed(job: StoredJob): boolean {

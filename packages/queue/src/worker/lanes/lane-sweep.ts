@@ -1,5 +1,5 @@
 /** A restore may bring back a job without its mark, because marks are replaced and deleted outside of transactions. This sweep mends that. */
-import { headsOfLanes } from '../../stored/fronts.js';
+import { frontsOfLanes } from '../../stored/fronts.js';
 import { laneOf, withoutLane } from '../../stored/layout.js';
 import { putMark } from '../../stored/marks.js';
 import { unlessFull } from '../../stored/tables.js';
@@ -23,8 +23,8 @@ export async function sweepLanes(
 
   while (!pauses.isStopped()) {
     try {
-      for await (const heads of headsOfLanes(tables)) {
-        const unmarked = heads.filter((key) => !lanes.covers(key));
+      for await (const fronts of frontsOfLanes(tables)) {
+        const unmarked = fronts.map(({ keys }) => keys[0]!).filter((key) => !lanes.covers(key));
         await pauses.sleep(readPauseMs);
         if (pauses.isStopped()) return;
         await Promise.all(unmarked.filter((key) => roster.rankFor(key) === 0).map(mark));
