@@ -150,3 +150,24 @@ it("the oldest wait leaves out paused groups and the jobs behind an ordered job'
   await world.run(queue.resume({ group: 'paused' }));
   expect((await queue.stats()).oldestWaitMs).toBeCloseTo(12_000, -3);
 });
+
+it.each([
+  [1, 0],
+  [2, 3_000],
+])(
+  'with a groupConcurrency of %i, the oldest wait behind running retries is %i ms',
+  async (limit, waitMs) => {
+    await using world = await virtualStore();
+    const queue = world.newQueue();
+    await world.run(queue.addMany(jobsOf(limit, { group: 'a' })));
+    queue.work((_, { attempt }) => (attempt === 1 ? Promise.reject(new Error('down')) : never()), {
+      ...quiet,
+      concurrency: 5,
+      groupConcurrency: limit,
+      backoffMs: () => 100,
+    });
+    await world.pass(1_000);
+    await Promise.all([queue.add(0, { group: 'a' }), world.pass(3_000)]);
+    expect((await queue.stats()).oldestWaitMs).toBe(waitMs);
+  },
+);
