@@ -171,3 +171,16 @@ it.each([
     expect((await queue.stats()).oldestWaitMs).toBe(waitMs);
   },
 );
+
+it("a deploy of six workers loses at most a twentieth of a group's daily rate", async () => {
+  await using world = await virtualStore();
+  const handler = jest.fn(() => world.sleep(50));
+  const options = { groupRate: { max: 240, perMs: 86_400_000 } };
+  for (const count of [110, 130]) {
+    const workers = Array.from({ length: 6 }, () => world.newQueue().work(handler, options));
+    await world.pass(6_000);
+    await Promise.all([world.newQueue().addMany(jobsOf(count, { group: 'a' })), world.pass(4_000)]);
+    await Promise.all([...workers.map((worker) => worker.close()), world.pass(2_000)]);
+  }
+  expect(handler.mock.calls.length).toBeGreaterThanOrEqual(228);
+});

@@ -24,7 +24,7 @@ const writesBeforeStart = 4;
 /** A claimed job waits for this long at most, which is less than a third of the shortest lease. */
 const waitMsMax = 600;
 
-/** A worker takes at most this share of the rate ahead, for jobs that it has not claimed yet. */
+/** All workers together take at most this share of the rate ahead, for jobs that they have not claimed yet. A deploy loses those permits. */
 const aheadShare = 1 / 20;
 
 /** Only a wrong clock can have stored a start that lies further ahead than the period and this time. */
@@ -90,13 +90,14 @@ export class RateWindow {
 
   /** Tries once to get permits. Returns `false` if the group has used up its rate. */
   async #reserve(rate: Rate): Promise<boolean> {
-    const { tables, timing } = this.#context;
+    const { tables, timing, roster } = this.#context;
     const nowMs = tables.time.nowMs();
     const starts = this.#counted(rate);
     const fromMs = Math.max(roomAtMs(starts, rate, 1), nowMs);
     if (fromMs - nowMs > Math.min(writesBeforeStart * timing.writeMs, waitMsMax / 2)) return false;
     const old = this.#permits;
-    const ahead = nowMs <= old.startByMs ? Math.min(old.used, Math.floor(rate.max * aheadShare)) : 0;
+    const ahead =
+      nowMs <= old.startByMs ? Math.min(old.used, Math.floor((rate.max * aheadShare) / roster.size)) : 0;
     const taken = starts.reduce(
       (sum, [endMs, count]) => sum + (leavesAtMs(endMs, rate) > fromMs ? count : 0),
       0,
