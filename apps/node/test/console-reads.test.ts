@@ -54,9 +54,9 @@ function as(name: string, rights: ConstructorParameters<typeof Grants>[0]): Call
 const ops = as('ops', { admin: [''] });
 const queue = (name: string) => new Queue(store, name, ports);
 /** A new job may be due only in the next millisecond. */
-const addJob = () =>
+const addJob = (options = {}) =>
   queue('mail')
-    .add({})
+    .add({}, options)
     .then(() => sleep(1));
 const namesFor = async (user: CallContext) => [...(await reads.queues(user))!.queues.keys()];
 
@@ -104,7 +104,7 @@ it('measures the memory of only the keys that a user may read', async () => {
 });
 
 it('writes nothing for looking, and counts it neither as load nor as errors', async () => {
-  await addJob();
+  await addJob({ group: 'acme' });
   const operations = async () => (await cluster.services('a').cluster.vitals({}, ops)).operations;
   const before = await operations();
   for (const user of [ops, as('reader', { read: ['queue:mail:'] })])

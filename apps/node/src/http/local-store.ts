@@ -65,6 +65,13 @@ export class LocalStore implements QueueStore {
     return found ? { value: parsed(value), version } : undefined;
   }
 
+  /** A queue asks only for one key's version and size. */
+  async getAtomic([key]: readonly [string]) {
+    const request = GetRequest.create({ key: Buffer.from(this.prefix + key), omitValue: true });
+    const entry = await runOperation(this.#ports.kv, 'get', request, await this.#turn());
+    return [entry.found ? entry : undefined];
+  }
+
   put(key: string, value: unknown, options?: object): Promise<void> {
     return this.transaction((attempt) => this.in(attempt).put(key, value, options));
   }

@@ -3,9 +3,10 @@ import { refused } from '@kv/arguments';
 import { hasCode } from '@kv/errors';
 
 import type { WorkerOptions } from '../options.js';
+import { lateWriteMs } from '../stored/fronts.js';
 import { GroupCommit } from '../stored/group-commit.js';
 import { parsed } from '../stored/job-data.js';
-import { lostResult, type Refusals } from '../stored/layout.js';
+import { laneOf, lostResult, type Refusals, timeOf } from '../stored/layout.js';
 import { type Tables, unlessFull } from '../stored/tables.js';
 import type { Ending, Retry } from './lease.js';
 import { OwnTime } from './own-time.js';
@@ -96,7 +97,15 @@ export class Endings {
   }
 
   async #storeInPlace({ lease }: Run, ending: Ending, error?: string): Promise<Outcome> {
-    await this.#reporter.insist(() => lease.endInPlace(ending, error));
+    const { ports, time } = this.#tables;
+    const write = () => this.#reporter.insist(() => lease.endInPlace(ending, error));
+    const earlyMs = Math.min(timeOf(lease.key) - time.nowMs(), 0) + lateWriteMs;
+    await write();
+    // Among many lanes, readers find a dead job only by its late write.
+    if (ending.phase === 'dead' && earlyMs > 0 && laneOf(lease.key) !== undefined) {
+      await new Promise<void>((resolve) => ports.timers.after(Math.ceil(earlyMs), resolve));
+      await write();
+    }
     return 'stays';
   }
 
