@@ -123,11 +123,12 @@ export class KeyEditor {
     return editor;
   }
 
-  /** Returns a new editor for the key. It keeps the chosen format and expiry, unless a write has taken that expiry. */
+  /** Returns a new editor for the key. It keeps the chosen format and expiry, unless that expiry belongs to a write or to unsaved text. */
   successor(key: KeyText): KeyEditor {
     const editor = new KeyEditor(key, this.#listener);
     editor.#encoding = this.#encoding;
-    if (!this.isWriting) editor.state = { ...editor.state, expiry: this.state.expiry };
+    if (!this.isWriting && !this.hasUnsavedText)
+      editor.state = { ...editor.state, expiry: this.state.expiry };
     return editor;
   }
 

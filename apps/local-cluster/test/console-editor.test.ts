@@ -128,6 +128,18 @@ describeConsole("the console's editor", (site) => {
     expect(await page.getByLabel('Expiry').inputValue()).toBe('keep');
   });
 
+  it('leaves the expiry of unsaved text with that text, so that no other key expires', async () => {
+    await site.client().put('permanent', 'old');
+    const page = await visit();
+    await keyField(page).fill('temporary');
+    await valueField(page).fill('unsaved');
+    await page.getByLabel('Expiry').selectOption('In hours');
+    await lookUp(page, 'permanent');
+    await valueField(page).fill('new');
+    await put(page);
+    expect(await site.client().getEntry('permanent')).toEqual({ value: 'new', version: expect.anything() });
+  });
+
   it('says that an expiry is too long', async () => {
     const page = await visit();
     await keyField(page).fill('eternal');
