@@ -19,8 +19,8 @@ export interface Overview {
   readonly findings: readonly Readonly<Record<'severity' | 'what' | 'advice', string>>[];
   /** Is true until the queues have been read once for this user. Their findings are missing meanwhile. */
   readonly isCheckingQueues: boolean;
-  /** The job queues that the user may read. */
-  readonly queues: readonly QueueRow[];
+  /** The job queues that the user may read. A node of 0.17 sends none. */
+  readonly queues?: readonly QueueRow[];
   readonly nodes: readonly NodeView[];
   readonly partitions: PartitionCounts;
   /** The user is undefined if the node has no users. */

@@ -64,7 +64,7 @@ function Panels({ cluster, isStale }: { readonly cluster: Cluster; readonly isSt
           <Chart key={title} title={title} lines={lines} samples={cluster.samples} />
         ))}
       </div>
-      {mayRead && <QueueList queues={cluster.overview.queues} user={user} />}
+      {mayRead && <QueueList queues={cluster.overview.queues ?? []} user={user} />}
       <div class="halves">
         {mayRead ? (
           <KeyList nowMs={nowMs} opened={editing.editor.key} onOpen={editing.open} />

@@ -139,7 +139,7 @@ describeConsole('the job queues in the console', (site) => {
     await page.route('**/api/overview', (route) => route.fulfill({ json }));
     await page.goto(site.url);
     await shows(page, 'Checking the job queues…');
-    const well = { ...real.queues[0]!, isPaused: false, hasDueJobs: false };
+    const well = { ...real.queues![0]!, isPaused: false, hasDueJobs: false };
     const queues = Array.from({ length: 1_000 }, (_, index) => ({
       ...well,
       name: `tenant-${index}`,
@@ -150,6 +150,15 @@ describeConsole('the job queues in the console', (site) => {
     expect((await buttonsOf(page, 'Job queues')).slice(0, 2)).toEqual(['tenant-700', 'tenant-0']);
     await page.getByLabel('Name contains').fill('-999');
     expect(await buttonsOf(page, 'Job queues')).toEqual(['tenant-999']);
+  });
+
+  it('shows the overview of a node of 0.17, to which a load balancer may send an open page', async () => {
+    const page = await site.newPage();
+    const real = (await (await site.ask('api/overview')).json()) as Overview;
+    const json = { ...real, queues: undefined, isCheckingQueues: undefined };
+    await page.route('**/api/overview', (route) => route.fulfill({ json }));
+    await page.goto(site.url);
+    await page.getByRole('region', { name: 'One key' }).waitFor();
   });
 
   async function rangesOfReplicas(): Promise<number> {
