@@ -16,20 +16,21 @@ let store: LocalStore;
 let reads: UserReads;
 /** The ranges and the measurements of usage that the console has made. */
 let calls: Record<'range' | 'usage', number>;
-let rangeDelayMs: number;
+let delaysMs: Record<'range' | 'usage', number>;
 
 beforeEach(async () => {
   cluster = await startInMemoryCluster(4);
   const services = cluster.services('a');
   calls = { range: 0, usage: 0 };
-  rangeDelayMs = 0;
+  delaysMs = { range: 0, usage: 0 };
   const range: NodeServices['kv']['range'] = async (...asked) => {
     calls.range += 1;
-    await sleep(rangeDelayMs);
+    await sleep(delaysMs.range);
     return services.kv.range(...asked);
   };
-  const usage: NodeServices['cluster']['usage'] = (...asked) => {
+  const usage: NodeServices['cluster']['usage'] = async (...asked) => {
     calls.usage += 1;
+    await sleep(delaysMs.usage);
     return services.cluster.usage(...asked);
   };
   const counted = { kv: { ...services.kv, range }, cluster: { ...services.cluster, usage } };
@@ -68,6 +69,12 @@ it('makes no range in a cluster without queues, even for a queue that is asked f
   await addJob();
   await until(async () => (await namesFor(ops)).includes('mail'));
   expect(calls.range).toBeGreaterThan(0);
+});
+
+it('looks only once a minute for a first queue if the nodes take long to walk their keys', async () => {
+  delaysMs.usage = 2_000;
+  for (let second = 0; second < 100; second += 1) await reads.queues(ops).then(() => sleep(1_000));
+  expect(calls.usage).toBe(2);
 });
 
 it('reads every ten seconds while consoles poll, and nothing once they are closed', async () => {
@@ -169,7 +176,7 @@ it('reads the queues while a node is down', async () => {
 
 it('keeps no overview waiting for a slow read, gives that read up, and then rests for longer', async () => {
   await Promise.all(Array.from({ length: 20 }, (_, index) => queue(`tenant${index}`).pause()));
-  rangeDelayMs = 200;
+  delaysMs.range = 200;
   expect(await reads.queues(ops)).toBeUndefined();
   await sleep(5_000);
   const { queues, failure } = (await reads.queues(ops))!;

@@ -38,7 +38,7 @@ const consoleQueuesTimeoutMs = 5_000;
 /** The overview waits this long for a user's first read of the queues, and then says that it is still checking them. */
 const consoleFirstReadWaitMs = 500;
 
-/** What was read for a user is dropped when that user's consoles have not asked for this long. It exceeds the longest rest. */
+/** What was read for a user is dropped when that user's consoles have not asked for this long. It exceeds the rest after a read of queues. */
 const consoleReadsKeptMs = 30_000;
 
 /** The first range waits for the nodes to sort their keys, which may take longer than a request usually gets. */
@@ -174,7 +174,8 @@ export class UserReads {
     const key = who.kind === 'user' ? JSON.stringify([who.name, who.grants.prefixes('read')]) : who.kind;
     const reads = this.#byUser.getOrInsertComputed(key, () => ({
       usage: new CachedRead(clock),
-      survey: new CachedRead(clock),
+      // Finding that there is no queue walks all keys of every node.
+      survey: new CachedRead(clock, ({ queues, failure }) => queues.size === 0 && failure === undefined),
       opened: new Map(),
     }));
     reads.cancelEviction?.();
