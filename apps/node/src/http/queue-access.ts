@@ -15,7 +15,7 @@ import { LocalStore, type LocalStorePorts } from './local-store.js';
 
 type Ports = LocalStorePorts & Pick<NodePorts, 'clock' | 'random'>;
 
-/** The search for a queue's schedules reads all its ids, so the console gives it up after this time. */
+/** The search for a queue's schedules reads all its ids, so the console gives it up after this time, unless it still waits for other parts. */
 const consoleSchedulesMs = 1_500;
 
 /** The console counts the jobs of a queue in each state up to this number. */
@@ -41,11 +41,14 @@ export class QueueAccess {
   /** Reads the parts of a queue that cost more than its stats. A part that fails is marked, and leaves the others. */
   async contents(name: string): Promise<Pick<QueueView, 'counts' | 'countMax' | 'deadJobs' | 'schedules'>> {
     const queue = this.#queue(name);
-    const [counts, deadJobs, schedules] = await Promise.all([
+    const others = Promise.all([
       queue.counts({ limit: consoleJobCountMax }).catch(() => undefined),
-      this.#firstOf(queue.dead(), deadJobView),
-      this.#firstOf(queue.schedules(), scheduleView, consoleSchedulesMs),
+      firstOf(queue.dead(), deadJobView),
     ]);
+    const late = Promise.withResolvers();
+    const cancel = this.#ports.timers.after(consoleSchedulesMs, () => late.resolve(others));
+    const schedules = await firstOf(queue.schedules(), scheduleView, late.promise).finally(cancel);
+    const [counts, deadJobs] = await others;
     return { counts, countMax: consoleJobCountMax, deadJobs, schedules };
   }
 
@@ -70,27 +73,24 @@ export class QueueAccess {
     const { clock, timers, random } = this.#ports;
     return new Queue(this.#store, name, { clock, timers, random });
   }
+}
 
-  async #firstOf<Job, View>(
-    jobs: AsyncIterable<Job>,
-    viewOf: (job: Job) => View,
-    timeoutMs?: number,
-  ): Promise<Listed<View>> {
-    const rows: View[] = [];
-    const list = async (): Promise<boolean> => {
-      for await (const job of jobs) {
-        if (rows.length === consoleJobsMax) return false;
-        rows.push(viewOf(job));
-      }
-      return true;
-    };
-    const late = Promise.withResolvers<false>();
-    const cancel =
-      timeoutMs === undefined ? undefined : this.#ports.timers.after(timeoutMs, () => late.resolve(false));
-    const isComplete = await Promise.race([list().catch(() => false), late.promise]);
-    cancel?.();
-    return { rows: [...rows], isComplete };
-  }
+async function firstOf<Job, View>(
+  jobs: AsyncIterable<Job>,
+  viewOf: (job: Job) => View,
+  late?: Promise<unknown>,
+): Promise<Listed<View>> {
+  const rows: View[] = [];
+  const list = async (): Promise<boolean> => {
+    for await (const job of jobs) {
+      if (rows.length === consoleJobsMax) return false;
+      rows.push(viewOf(job));
+    }
+    return true;
+  };
+  const listed = list().catch(() => false);
+  const isComplete = await Promise.race([listed, late?.then(() => false) ?? listed]);
+  return { rows: [...rows], isComplete };
 }
 
 function deadJobView({ key, id, group, attempt, diedAtMs, error, data }: DeadJob): DeadJobView {
