@@ -181,13 +181,25 @@ it('keeps no overview waiting for a slow read, gives that read up, and then rest
   await sleep(5_000);
   const { queues, failure } = (await reads.queues(ops))!;
   expect([queues.has('tenant0'), failure]).toEqual([true, 'that takes more than 5000 ms']);
-  await expect(reads.queue('tenant9', ops)).rejects.toThrow('not all job queues were read');
 
   const { range } = calls;
   await sleep(15_000);
   await reads.queues(ops);
   await sleep(1_000);
   expect(calls.range).toBe(range);
+  expect(queues.has('tenant9')).toBe(false);
+  expect(await reads.queue('tenant9', ops)).toMatchObject({ isPaused: true });
+});
+
+it('shows the schedules that it finds while it still waits for the counts', async () => {
+  await queue('mail').repeat('weekly', { cron: '0 8 * * 1' }, {});
+  for (const part of ['a', 'b', 'c', 'd', 'e', 'f'])
+    await store.transaction((tx) => {
+      for (let index = 0; index < 700; index += 1) store.in(tx).put(`queue:mail:id:${part}${index}`, {});
+    });
+  await reads.queues(ops);
+  delaysMs.range = 400;
+  expect((await reads.queue('mail', ops))!.schedules.rows).toMatchObject([{ id: 'weekly' }]);
 });
 
 it('lists the first fifty schedules, and cuts their data', async () => {

@@ -76,14 +76,12 @@ export class UserReads {
     return { ...survey, queues };
   }
 
-  /** Returns undefined for a queue that the survey has not found. So no name makes a cluster without queues sort its keys. */
+  /** Returns undefined for a queue that a whole survey has not found. No name makes a cluster without queues sort its keys. */
   async queue(name: string, context: CallContext): Promise<QueueView | undefined> {
     const reads = this.#readsOf(context);
     const { queues, failure } = reads.survey.last ?? (await this.#survey(reads, context));
-    if (!queues.has(name)) {
-      if (failure === undefined) return undefined;
-      throw new KvError('unavailable', `not all job queues were read: ${failure}`);
-    }
+    if (!queues.has(name) && failure === undefined) return undefined;
+    if (queues.size === 0) throw new KvError('unavailable', `the job queues were not read: ${failure}`);
     const opened = reads.opened.getOrInsertComputed(name, () => new CachedRead(this.#ports.clock));
     const read = async (timed: CallContext) => {
       const access = await this.#access(unmetered(timed));
