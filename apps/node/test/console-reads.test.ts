@@ -119,6 +119,17 @@ it('writes nothing for looking, and counts it neither as load nor as errors', as
   expect(await operations()).toEqual(before);
 });
 
+it('counts no error for a range that it has given up', async () => {
+  await addJob();
+  await reads.queues(ops);
+  const operations = async () => (await cluster.services('a').cluster.vitals({}, ops)).operations;
+  const before = await operations();
+  delaysMs.range = 6_000;
+  await expect(reads.queue('mail', ops)).rejects.toMatchObject({ code: 'timeout' });
+  await sleep(2_000);
+  expect(await operations()).toEqual(before);
+});
+
 it('changes a queue only with the permission, and shows the change at once', async () => {
   await addJob();
   const pause = { name: 'mail', action: 'pause' } as const;

@@ -41,6 +41,8 @@ export interface CallTotals extends Durations {
 
 export interface MeteredCall extends ClientCall {
   readonly beganAtMs: number;
+  /** Aborts if the caller gives the call up. */
+  readonly signal?: AbortSignal | undefined;
 }
 
 type CallMeterPorts = Pick<NodePorts, 'clock' | 'logger'> & { readonly users?: UserMeter };
@@ -87,7 +89,7 @@ export class CallMeter {
 
   /** Counts a call that has just ended. `code` is its error, if it failed. */
   record(totals: CallTotals, call: MeteredCall, code?: ErrorCode): void {
-    if (code === undefined && call.principal?.isUnmetered === true) return;
+    if (call.principal?.isUnmetered === true && (code === undefined || call.signal?.aborted === true)) return;
     const durationMs = this.nowMs() - call.beganAtMs;
     countDuration(totals, durationMs);
     if (code !== undefined) totals.errors.set(code, (totals.errors.get(code) ?? 0) + 1);
@@ -115,7 +117,12 @@ export class CallMeter {
 
   /** Measures the work, and returns the work's own promise, so that measuring does not delay the caller. */
   time<T>(totals: CallTotals, facts: Omit<MeteredCall, 'beganAtMs'>, work: () => Promise<T>): Promise<T> {
-    const call = { beganAtMs: this.nowMs(), key: facts.key, principal: facts.principal };
+    const call = {
+      beganAtMs: this.nowMs(),
+      key: facts.key,
+      principal: facts.principal,
+      signal: facts.signal,
+    };
     const result = work();
     result.then(
       () => this.record(totals, call),

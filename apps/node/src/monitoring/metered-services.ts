@@ -37,7 +37,7 @@ function metered<Service extends object>(
       return [
         name,
         (request, context) =>
-          meter.time(totals, { key: request.key, principal: context.principal }, () =>
+          meter.time(totals, { key: request.key, principal: context.principal, signal: context.signal }, () =>
             handler(request, context),
           ),
       ];

@@ -11,7 +11,7 @@ export interface Principal {
   readonly client?: ClientLoad;
   /** The caller's IP address. It is undefined for a call without a connection. */
   readonly address?: string;
-  /** If this is true, the metrics and `kv top` count only the calls that fail. */
+  /** If this is true, the metrics and `kv top` count only the calls that fail before their caller gives them up. */
   readonly isUnmetered?: boolean;
 }
 
