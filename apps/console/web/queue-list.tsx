@@ -3,7 +3,7 @@ import { useLayoutEffect, useState } from 'preact/hooks';
 import type { QueueRow, UserView } from '../src/api.js';
 import { followAddress, goTo } from './address.ts';
 import { formatCount, formatCountUpTo } from './format.ts';
-import { QueuePanel, QueueState, waitText } from './queue-panel.tsx';
+import { lacksWorker, QueuePanel, QueueState, waitText } from './queue-panel.tsx';
 
 interface QueueListProps {
   readonly queues: readonly QueueRow[];
@@ -84,7 +84,7 @@ function QueueTable({ queues, opened, onOpen }: QueueTableProps) {
                   </button>
                 </th>
                 <td>
-                  <QueueState {...row} lacksWorker={lacksWorker(row)} />
+                  <QueueState {...row} />
                   {row.pausedGroups > 0 && <small class="warn">has paused groups</small>}
                 </td>
                 <td class={row.dead > 0 ? 'number warn' : 'number'}>{formatCountUpTo(row.dead, deadMax)}</td>
@@ -103,8 +103,4 @@ function QueueTable({ queues, opened, onOpen }: QueueTableProps) {
       </p>
     </section>
   );
-}
-
-function lacksWorker({ hasDueJobs, workers }: QueueRow): boolean {
-  return hasDueJobs && workers === 0;
 }

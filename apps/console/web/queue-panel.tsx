@@ -26,10 +26,10 @@ export function QueuePanel({ name, user, openings }: QueuePanelProps) {
     <section class="card stack queue" aria-label="One queue" tabIndex={-1} ref={panel}>
       <div class="row">
         <h2>
-          Queue <bdi>{name}</bdi> {queue && <QueueState {...queue} lacksWorker={lacksWorker(queue)} />}
+          Queue <bdi>{name}</bdi> {queue && <QueueState {...queue} workers={queue.workers.length} />}
         </h2>
         {queue && controls && <PauseButtons {...queue} {...controls} />}
-        {controls === undefined && <span class="muted">Read-only for you</span>}
+        {queue && !controls && <span class="muted">Read-only for you</span>}
       </div>
       {staleReason !== undefined && (
         <p class="warn">
@@ -58,19 +58,20 @@ export function QueuePanel({ name, user, openings }: QueuePanelProps) {
   );
 }
 
-type StateProps = Pick<QueueRow, 'isPaused' | 'rateLimitedMs'> & { readonly lacksWorker: boolean };
+type StateProps = Pick<QueueRow, 'isPaused' | 'rateLimitedMs' | 'hasDueJobs' | 'workers'>;
 
-export function QueueState({ isPaused, rateLimitedMs, lacksWorker: isStalled }: StateProps) {
+export function QueueState(queue: StateProps) {
+  const { isPaused, rateLimitedMs } = queue;
   if (isPaused) return <span class="warn">paused</span>;
-  if (isStalled) return <span class="warn">no worker</span>;
+  if (lacksWorker(queue)) return <span class="warn">no worker</span>;
   if (rateLimitedMs > 0) return <span class="warn">rate limited for {formatDuration(rateLimitedMs)}</span>;
   return <span class="good">active</span>;
 }
 
 export const waitText = (waitMs: number): string => (waitMs > 0 ? formatDuration(waitMs) : '–');
 
-function lacksWorker({ hasDueJobs, workers }: QueueView): boolean {
-  return hasDueJobs && workers.length === 0;
+export function lacksWorker({ hasDueJobs, workers }: StateProps): boolean {
+  return hasDueJobs && workers === 0;
 }
 
 /** Each button is an element of its own, so that a second press of Enter does not take the first one back. */

@@ -89,7 +89,7 @@ export function Schedules({ schedules: { rows, isComplete } }: QueueView) {
           <summary>
             <JobName id={id} group={group} /> <code>{cron}</code>{' '}
             <span class="muted">
-              {timeZone}, next at {formatTime(nextAtMs)}
+              in {timeZone}, next at {formatTime(nextAtMs)} your time
             </span>
           </summary>
           <JobText title="Data" text={data} />

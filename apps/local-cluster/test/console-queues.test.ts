@@ -97,6 +97,7 @@ describeConsole('the job queues in the console', (site) => {
       await other.goto(`${site.url}#queue=mail`);
       await shows(other, 'No queue of this name was found.');
       await shows(other, 'nothing is wrong');
+      expect(await other.getByRole('region', { name: 'One queue' }).innerText()).not.toContain('Read-only');
     });
   }
 
