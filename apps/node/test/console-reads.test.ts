@@ -16,20 +16,21 @@ let store: LocalStore;
 let reads: UserReads;
 /** The ranges and the measurements of usage that the console has made. */
 let calls: Record<'range' | 'usage', number>;
-let rangeDelayMs: number;
+let delaysMs: Record<'range' | 'usage', number>;
 
 beforeEach(async () => {
   cluster = await startInMemoryCluster(4);
   const services = cluster.services('a');
   calls = { range: 0, usage: 0 };
-  rangeDelayMs = 0;
+  delaysMs = { range: 0, usage: 0 };
   const range: NodeServices['kv']['range'] = async (...asked) => {
     calls.range += 1;
-    await sleep(rangeDelayMs);
+    await sleep(delaysMs.range);
     return services.kv.range(...asked);
   };
-  const usage: NodeServices['cluster']['usage'] = (...asked) => {
+  const usage: NodeServices['cluster']['usage'] = async (...asked) => {
     calls.usage += 1;
+    await sleep(delaysMs.usage);
     return services.cluster.usage(...asked);
   };
   const counted = { kv: { ...services.kv, range }, cluster: { ...services.cluster, usage } };
@@ -68,6 +69,12 @@ it('makes no range in a cluster without queues, even for a queue that is asked f
   await addJob();
   await until(async () => (await namesFor(ops)).includes('mail'));
   expect(calls.range).toBeGreaterThan(0);
+});
+
+it('looks only once a minute for a first queue if the nodes take long to walk their keys', async () => {
+  delaysMs.usage = 2_000;
+  for (let second = 0; second < 100; second += 1) await reads.queues(ops).then(() => sleep(1_000));
+  expect(calls.usage).toBe(2);
 });
 
 it('reads every ten seconds while consoles poll, and nothing once they are closed', async () => {
@@ -109,6 +116,17 @@ it('writes nothing for looking, and counts it neither as load nor as errors', as
   const before = await operations();
   for (const user of [ops, as('reader', { read: ['queue:mail:'] })])
     expect(await reads.queue('mail', user)).toMatchObject({ counts: { waiting: 1 } });
+  expect(await operations()).toEqual(before);
+});
+
+it('counts no error for a range that it has given up', async () => {
+  await addJob();
+  await reads.queues(ops);
+  const operations = async () => (await cluster.services('a').cluster.vitals({}, ops)).operations;
+  const before = await operations();
+  delaysMs.range = 6_000;
+  await expect(reads.queue('mail', ops)).rejects.toMatchObject({ code: 'timeout' });
+  await sleep(2_000);
   expect(await operations()).toEqual(before);
 });
 
@@ -169,18 +187,30 @@ it('reads the queues while a node is down', async () => {
 
 it('keeps no overview waiting for a slow read, gives that read up, and then rests for longer', async () => {
   await Promise.all(Array.from({ length: 20 }, (_, index) => queue(`tenant${index}`).pause()));
-  rangeDelayMs = 200;
+  delaysMs.range = 200;
   expect(await reads.queues(ops)).toBeUndefined();
   await sleep(5_000);
   const { queues, failure } = (await reads.queues(ops))!;
   expect([queues.has('tenant0'), failure]).toEqual([true, 'that takes more than 5000 ms']);
-  await expect(reads.queue('tenant9', ops)).rejects.toThrow('not all job queues were read');
 
   const { range } = calls;
   await sleep(15_000);
   await reads.queues(ops);
   await sleep(1_000);
   expect(calls.range).toBe(range);
+  expect(queues.has('tenant9')).toBe(false);
+  expect(await reads.queue('tenant9', ops)).toMatchObject({ isPaused: true });
+});
+
+it('shows the schedules that it finds while it still waits for the counts', async () => {
+  await queue('mail').repeat('weekly', { cron: '0 8 * * 1' }, {});
+  for (const part of ['a', 'b', 'c', 'd', 'e', 'f'])
+    await store.transaction((tx) => {
+      for (let index = 0; index < 700; index += 1) store.in(tx).put(`queue:mail:id:${part}${index}`, {});
+    });
+  await reads.queues(ops);
+  delaysMs.range = 400;
+  expect((await reads.queue('mail', ops))!.schedules.rows).toMatchObject([{ id: 'weekly' }]);
 });
 
 it('lists the first fifty schedules, and cuts their data', async () => {

@@ -38,7 +38,7 @@ const consoleQueuesTimeoutMs = 5_000;
 /** The overview waits this long for a user's first read of the queues, and then says that it is still checking them. */
 const consoleFirstReadWaitMs = 500;
 
-/** What was read for a user is dropped when that user's consoles have not asked for this long. It exceeds the longest rest. */
+/** What was read for a user is dropped when that user's consoles have not asked for this long. It exceeds the rest after a read of queues. */
 const consoleReadsKeptMs = 30_000;
 
 /** The first range waits for the nodes to sort their keys, which may take longer than a request usually gets. */
@@ -76,14 +76,12 @@ export class UserReads {
     return { ...survey, queues };
   }
 
-  /** Returns undefined for a queue that the survey has not found. So no name makes a cluster without queues sort its keys. */
+  /** Returns undefined for a queue that a whole survey has not found. No name makes a cluster without queues sort its keys. */
   async queue(name: string, context: CallContext): Promise<QueueView | undefined> {
     const reads = this.#readsOf(context);
     const { queues, failure } = reads.survey.last ?? (await this.#survey(reads, context));
-    if (!queues.has(name)) {
-      if (failure === undefined) return undefined;
-      throw new KvError('unavailable', `not all job queues were read: ${failure}`);
-    }
+    if (!queues.has(name) && failure === undefined) return undefined;
+    if (queues.size === 0) throw new KvError('unavailable', `the job queues were not read: ${failure}`);
     const opened = reads.opened.getOrInsertComputed(name, () => new CachedRead(this.#ports.clock));
     const read = async (timed: CallContext) => {
       const access = await this.#access(unmetered(timed));
@@ -174,7 +172,8 @@ export class UserReads {
     const key = who.kind === 'user' ? JSON.stringify([who.name, who.grants.prefixes('read')]) : who.kind;
     const reads = this.#byUser.getOrInsertComputed(key, () => ({
       usage: new CachedRead(clock),
-      survey: new CachedRead(clock),
+      // Finding that there is no queue walks all keys of every node.
+      survey: new CachedRead(clock, ({ queues, failure }) => queues.size === 0 && failure === undefined),
       opened: new Map(),
     }));
     reads.cancelEviction?.();
