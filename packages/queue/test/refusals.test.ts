@@ -5,6 +5,7 @@ import { ticking } from '@kv/testing';
 
 import { type Job, Queue, RateLimitError } from '../src/index.js';
 import { until } from './embedded.js';
+import { virtualStore } from './virtual-store.js';
 
 const hourMs = 3_600_000;
 const quiet = { onError: () => undefined };
@@ -63,9 +64,10 @@ it.each([
   await until(() => ended.length === 2);
 
   expect(ended).toEqual(order);
-  expect(delaysMs.map((ms) => Math.round(ms / 1_000))).toEqual(
-    delaysMs.map((__, n) => Math.min(2 ** n, 3_600)),
-  );
+  for (const [round, ms] of delaysMs.entries()) {
+    expect(Math.round(ms / 1_000)).toBeGreaterThanOrEqual(Math.min(2 ** round, 3_600));
+    expect(Math.floor(ms / 1_000)).toBeLessThanOrEqual(Math.min(1.25 * 2 ** round, 3_600));
+  }
   expect(Math.floor((refused.at(-1)!.atMs - refused[0]!.atMs) / hourMs)).toBe(24);
   expect(refused).toMatchObject(refused.map((__, refusals) => ({ attempt: 1, refusals })));
   expect(errors).toEqual([
@@ -124,6 +126,44 @@ it('keeps every wait, and every job with its attempt, while a provider refuses a
   expect(attempts).toEqual([1, 1, 1, 1, 1]);
   expect(refusedMs.length).toBeGreaterThan(15);
   expect(refusedMs.filter((ms, index) => ms - (refusedMs[index - 1] ?? 0) < 60_000)).toEqual([]);
+});
+
+it.each([undefined, 'acme'])(
+  'keeps to the waits of a provider that allows a few jobs again after it has refused all (group %s)',
+  async (group) => {
+    await using store = await virtualStore();
+    const queue = store.newQueue();
+    await store.run(queue.addMany(Array.from({ length: 30 }, (_, data) => ({ data, group }))));
+    let [requests, allowed] = [0, 0];
+    queue.work(() => {
+      requests += 1;
+      if ((allowed -= 1) < 0) throw new RateLimitError(1_000, { group });
+    }, quiet);
+    while (requests < 95) await store.pass(100);
+    await store.run(queue.pause());
+    await store.pass(10_000);
+    [requests, allowed] = [0, 2];
+    await store.run(queue.resume());
+    await store.pass(900);
+    // Each of the two successes lets the worker skip one wait.
+    expect(requests).toBe(5);
+  },
+);
+
+it('spreads the jobs that were refused together over a quarter of their delay', async () => {
+  await using store = await virtualStore();
+  const queue = store.newQueue();
+  await store.run(queue.addMany(Array.from({ length: 20 }, (_, data) => ({ data }))));
+  queue.work(() => store.sleep(100).then(() => Promise.reject(new RateLimitError(7_000))), {
+    ...quiet,
+    concurrency: 20,
+  });
+  await store.pass(16_000);
+  const listing = Array.fromAsync(queue.jobs({ state: 'delayed' }), ({ dueAtMs }) => dueAtMs);
+  await store.run(listing);
+  const duesMs = await listing;
+  expect(duesMs).toHaveLength(20);
+  expect(Math.ceil((Math.max(...duesMs) - Math.min(...duesMs)) / 1_000)).toBe(2);
 });
 
 it('keeps a refused run of a repeating job when its schedule changes', async () => {

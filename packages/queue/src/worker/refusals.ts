@@ -4,6 +4,7 @@
  */
 import { backoffMs } from '@kv/arguments';
 
+import type { RateLimitError } from '../errors.js';
 import { refusalsInPlaceMax, refusalsMax, refusedMsMax } from '../limits.js';
 import type { Refusals } from '../stored/layout.js';
 
@@ -12,48 +13,51 @@ const headStartMs = 1_000;
 
 const ownDelayMsMax = 3_600_000;
 
+/** A worker saves up at most this many skips, because each may be a request to a provider that has asked it to wait. */
+const skipsMax = 10;
+
 /** A worker forgets the successes of all groups once it knows this many, which only makes it more careful. */
 const groupsMax = 10_000;
 
 /** Returns the refusals of an attempt after one more. */
 export function afterRefusal(before: Refusals | undefined, attempt: number, nowMs: number): Refusals {
-  const lastMs = Math.floor(nowMs);
-  return { attempt, count: (before?.count ?? 0) + 1, firstMs: before?.firstMs ?? lastMs, lastMs };
+  return { attempt, count: (before?.count ?? 0) + 1, firstMs: before?.firstMs ?? Math.floor(nowMs) };
 }
 
 /** The time keeps a provider's outage from killing jobs, and the count keeps a long pause from doing so. */
-export function isHopeless({ count, firstMs, lastMs }: Refusals): boolean {
-  return count >= refusalsMax && lastMs - firstMs >= refusedMsMax;
+export function isHopeless({ count, firstMs }: Refusals, nowMs: number): boolean {
+  return count >= refusalsMax && nowMs - firstMs >= refusedMsMax;
 }
 
-/** Returns how long a job waits by itself after this many refusals, the last of which has asked for `delayMs`. */
-export function ownDelayMs(count: number, delayMs: number): number {
+/**
+ * Returns how long a job waits by itself after this many refusals, the last of which has asked for `delayMs`.
+ * Without the factor `jitter`, jobs that were refused together would come back together, and be refused again.
+ */
+export function ownDelayMs(count: number, { delayMs }: RateLimitError, jitter: number): number {
   const firstMs = delayMs + headStartMs;
   const round = Math.max(count - refusalsInPlaceMax - 1, 0);
-  return backoffMs(round, { firstMs, maxMs: Math.max(firstMs, ownDelayMsMax) });
+  return backoffMs(round, { firstMs: firstMs * jitter, maxMs: Math.max(firstMs, ownDelayMsMax) });
 }
 
-/** Knows when this worker's jobs have last succeeded, and so whether a provider refuses one job or all of them. */
-export class Successes {
-  #lastMs = -Infinity;
-  readonly #lastMsOfGroups = new Map<string, number>();
+/**
+ * A job that has waited by itself need not stop the other jobs again. Otherwise a few such jobs would stop the queue most of the time.
+ * But the provider may be refusing all jobs, so a worker must earn each wait that it skips by a success.
+ */
+export class SkipBudget {
+  /** The waits that may be skipped for each group, and for the whole queue under `undefined`. */
+  readonly #skips = new Map<string | undefined, number>();
 
-  note(group: string | undefined, nowMs: number): void {
-    this.#lastMs = nowMs;
-    if (this.#lastMsOfGroups.size >= groupsMax) this.#lastMsOfGroups.clear();
-    if (group !== undefined) this.#lastMsOfGroups.set(group, nowMs);
+  earn(group: string | undefined): void {
+    if (this.#skips.size >= groupsMax) this.#skips.clear();
+    for (const scope of new Set([undefined, group]))
+      this.#skips.set(scope, Math.min((this.#skips.get(scope) ?? 0) + 1, skipsMax));
   }
 
-  /**
-   * Returns whether a refusal makes the other jobs of the queue, or of the error's group, wait too. It does not if one of them has
-   * succeeded while the job waited by itself. Otherwise a few such jobs would keep the queue waiting most of the time.
-   */
-  mustOthersWait(
-    before: Refusals | undefined,
-    { group }: Error & { readonly group?: string | undefined },
-  ): boolean {
-    if (before === undefined || before.count <= refusalsInPlaceMax) return true;
-    const succeededMs = group === undefined ? this.#lastMs : this.#lastMsOfGroups.get(group);
-    return (succeededMs ?? -Infinity) <= before.lastMs;
+  /** Returns whether the other jobs may go on after this error of a job that had `refusals` before it. */
+  spend(refusals: number, { group }: RateLimitError): boolean {
+    const skips = this.#skips.get(group) ?? 0;
+    if (refusals <= refusalsInPlaceMax || skips === 0) return false;
+    this.#skips.set(group, skips - 1);
+    return true;
   }
 }
