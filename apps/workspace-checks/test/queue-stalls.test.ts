@@ -7,13 +7,12 @@ import { simulated, type World } from './simulated.js';
 
 const quiet = { onError: () => undefined };
 const never = new Promise<never>(() => undefined);
-const jobsOf = (count: number, from = 0) => Array.from({ length: count }, (_, n) => ({ data: from + n }));
 const fail = () => Promise.reject(new Error('no luck'));
 const firstLineOf = (error: unknown) => String(error).split('\n')[0];
 
 /** Lets this many workers die, each with all of the jobs. */
-async function lose(world: World, jobs: number, losses: number): Promise<void> {
-  await processOf(world).queue.addMany(jobsOf(jobs));
+async function lose(world: World, jobs: number, losses: number, group?: string): Promise<void> {
+  await processOf(world).queue.addMany(Array.from({ length: jobs }, (_, data) => ({ data, group })));
   for (let loss = 0; loss < losses; loss += 1) {
     const { client, queue } = processOf(world);
     let started = 0;
@@ -56,6 +55,17 @@ it.each([
     expect([early.length, starts.size, starts.get(8)! < 11_000]).toEqual([together, 9, true]);
   },
 );
+
+it('starts a new job of a group at once behind many suspects that must wait', async () => {
+  const startMs = await simulated(async (world) => {
+    await lose(world, 100, 2, 'acme');
+    const { queue, starts } = startsOf(world, () => 300_000, { concurrency: 4 });
+    await queue.add(100, { group: 'acme' });
+    await world.sleep(1_500);
+    return starts.get(100);
+  });
+  expect(startMs).toBeLessThan(1_000);
+});
 
 it('does not start the last attempt of a healthy job beside a suspect', async () => {
   const events = await simulated(async (world) => {

@@ -11,7 +11,7 @@ export interface RateLimitOptions extends ErrorOptions {
 
 const optionNames = new Set(['group', 'cause']);
 
-/** A handler throws this to stop all workers from starting jobs, or those of one group, for a time. Its job keeps its place, and loses no attempt. */
+/** A handler throws this to stop all workers from starting jobs, or those of one group, for a time. Its job loses no attempt. */
 export class RateLimitError extends Error {
   override readonly name = 'RateLimitError';
   readonly delayMs: number;

@@ -86,7 +86,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'lane-keeps-its-turn': ['queue-calm', 1],
   'lapsed-pause-counts': ['exports-races', 1],
   'large-read-makes-one-pass': ['atomic-reads', 1],
-  'last-attempt-not-alone': ['queue-stalls', 5],
+  'last-attempt-not-alone': ['queue-stalls', 6],
   'last-write-by-arrival': ['updates-rivals', 5],
   'late-ack-counted': ['hot-key', 1],
   'left-out-amid-change': ['zones-purging-conditions', 4],

@@ -23,7 +23,7 @@ interface Batch {
   lastMarks: readonly string[] | undefined;
 }
 
-/** A job that must run alone, and was passed over, is left to the other workers for this long. */
+/** A job that was passed over, because of the jobs that run here, is left to the other workers for this long. */
 const passedOverMs = 2_000;
 
 /** A read that has failed is repeated after this time. */
@@ -137,7 +137,11 @@ export class Lane {
     reader.running.delete(key);
     if (outcome === 'passed-over') reader.passOver(key, this.#context.tables.time.nowMs() + passedOverMs);
     if (outcome === 'lost') this.runningElsewhere ||= 1;
-    if (outcome !== 'gone') this.#dropBatch();
+    // The other jobs of the batch may still start. Otherwise each of many suspects would cost a read of the lane.
+    if (outcome === 'passed-over' && this.hasJob && this.group.limit > 1) {
+      this.#batch!.lastMarks = undefined;
+      this.marks.readAgainAt(0);
+    } else if (outcome !== 'gone') this.#dropBatch();
     const isIdle = reader.running.size === 0 && !this.hasJob;
     if (isIdle && !this.#deleteMarksIfDrained()) this.marks.readAgainAt(0);
   }
