@@ -196,6 +196,17 @@ it('counts, dead and stats download few of the jobs of 300 groups, and still cou
   });
 });
 
+it('dead makes no call for each job of many groups', async () => {
+  await onNodes(3, async (world) => {
+    const { queue } = processOf(world);
+    await queue.addMany(range(300).map((index) => ({ data: 0, group: `${index}`, delayMs: 1e6 })));
+    const onOperation = jest.fn();
+    subscribe('kv:client:operation', onOperation);
+    await Array.fromAsync(queue.dead()).finally(() => unsubscribe('kv:client:operation', onOperation));
+    expect(onOperation.mock.calls.length).toBeLessThan(10);
+  });
+});
+
 it('counts and dead read the jobs of 100 small groups in few round trips', async () => {
   await onNodes(3, async (world) => {
     const { client, queue } = processOf(world);

@@ -68,8 +68,8 @@ export async function countJobs(tables: Tables, limit: number): Promise<JobCount
     return counts.waiting < limit ? key : inLane(laneOf(key), later);
   }
 
-  for await (const keys of keysOfLanes(tables, boundAfter)) {
-    for (const key of keys.filter((each) => !claimed.has(each))) {
+  for await (const page of keysOfLanes(tables, boundAfter)) {
+    for (const { key } of page.filter((each) => !claimed.has(each.key))) {
       if (timeOf(key) <= nowMs && (unseen -= 1) >= 0) counts.running = Math.min(counts.running + 1, limit);
       else countOne(key);
     }

@@ -22,8 +22,8 @@ export interface LocalStorePorts {
   readonly context: CallContext;
 }
 
-interface Range extends Partial<Readonly<Record<'prefix' | 'gt' | 'gte' | 'lt', string>>> {
-  readonly limit?: number;
+interface Range extends Partial<Readonly<Record<'prefix' | 'gt' | 'gte' | 'lt', string | undefined>>> {
+  readonly limit?: number | undefined;
 }
 
 interface Entry {
@@ -65,11 +65,10 @@ export class LocalStore implements QueueStore {
     return found ? { value: parsed(value), version } : undefined;
   }
 
-  /** A queue asks only for one key's version and size. */
-  async getAtomic([key]: readonly [string]) {
+  async getMetadata(key: string) {
     const request = GetRequest.create({ key: Buffer.from(this.prefix + key), omitValue: true });
     const entry = await runOperation(this.#ports.kv, 'get', request, await this.#turn());
-    return [entry.found ? entry : undefined];
+    return entry.found ? entry : undefined;
   }
 
   put(key: string, value: unknown, options?: object): Promise<void> {
@@ -82,6 +81,12 @@ export class LocalStore implements QueueStore {
 
   async *keys(range: Range): AsyncGenerator<string> {
     for await (const { key } of this.#range(range, { omitValues: true })) yield this.#ownKey(key);
+  }
+
+  /** Without a worker, a queue makes only ordered scans without values. */
+  async *scan({ prefix, after, limit }: Range & { readonly after?: string }) {
+    for await (const { key, version } of this.#range({ prefix, gt: after, limit }, { omitValues: true }))
+      yield { key: this.#ownKey(key), version };
   }
 
   async *entries(range: Range): AsyncGenerator<[string, unknown]> {

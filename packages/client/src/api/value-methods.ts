@@ -250,8 +250,14 @@ export abstract class ValueMethods<K extends AnyEncoding, Output, Input> {
    * @example
    * for await (const { key, expiresAtMs } of client.scan({ prefix: 'session:' })) console.log(key, expiresAtMs);
    */
-  scan(options: ScanOptions<K> = {}): AsyncGenerator<KeyValueEntry<Decoded<K>, Output>, void, undefined> {
-    return this.#naming('scan', () => this.#parts.ranges.scan(options));
+  scan<Omitted extends boolean = false>(
+    options: ScanOptions<K, Omitted> = {},
+  ): AsyncGenerator<KeyValueEntry<Decoded<K>, AtomicValue<Output, Omitted>>, void, undefined> {
+    return this.#naming('scan', () => this.#parts.ranges.scan(options)) as AsyncGenerator<
+      never,
+      void,
+      undefined
+    >;
   }
 
   /**

@@ -2,8 +2,8 @@
 import { textOf } from '@kv/arguments';
 import { physicalMs } from '@kv/hlc';
 
-import { before, endOf, laneOf, stateOf, type StoredJob, timeOf } from './layout.js';
-import type { Tables } from './tables.js';
+import { before, endOf, inLane, laneOf, stateOf, type StoredJob, timeOf } from './layout.js';
+import type { Tables, VersionedKey } from './tables.js';
 
 export interface KeyedJob {
   readonly key: string;
@@ -15,9 +15,9 @@ export interface FrontJob extends KeyedJob {
   readonly isLast: boolean;
 }
 
-/** The keys of the first jobs of a lane. */
+/** The first jobs of a lane. */
 export interface LaneFront {
-  readonly keys: readonly string[];
+  readonly jobs: readonly VersionedKey[];
   /** Whether further jobs may follow. */
   readonly mayGoOn: boolean;
 }
@@ -81,32 +81,32 @@ export async function* claimedInLanes(
   workers: number,
   budget = newBudget(),
 ): AsyncGenerator<KeyedJob> {
-  async function ifClaimed(key: string): Promise<KeyedJob | undefined> {
-    const metadata = await tables.metadataOf(key);
-    if (metadata === undefined) return undefined;
-    const lateMs = physicalMs(metadata.version.timestamp) - timeOf(key);
+  async function ifClaimed({ key, version }: VersionedKey): Promise<KeyedJob | undefined> {
+    const lateMs = physicalMs(version.timestamp) - timeOf(key);
     if (lateMs < lateWriteMs) {
       // A job that was stored long before it is due has not been claimed.
       if (lateMs < -lateWriteMs || budget.left < 0) return undefined;
+      const metadata = await tables.metadataOf(key);
+      if (metadata === undefined || budget.left < 0) return undefined;
       budget.left -= key.length + metadata.valueBytes;
     }
     const job = (await tables.laneJobs.getEntry(key, tables.options.read))?.value;
     return job && wasClaimed(job) ? { key, job } : undefined;
   }
 
-  async function claimedIn({ keys, mayGoOn }: LaneFront): Promise<KeyedJob[]> {
+  async function claimedIn({ jobs, mayGoOn }: LaneFront): Promise<KeyedJob[]> {
     const claimed = [];
     for (let row = 0; ;) {
-      for (const job of await Promise.all(keys.map(ifClaimed))) {
+      for (const job of await Promise.all(jobs.map(ifClaimed))) {
         row = job === undefined ? row + 1 : 0;
         if (job !== undefined) claimed.push(job);
       }
       const shares = claimed.length > 0 || budget.left >= 0 ? Math.max(workers, 1) : 1;
       if (!mayGoOn || row >= rowJobsPerWorker * shares) return claimed;
       const limit = Math.min(Math.max(rowJobsPerWorker, row, claimed.length), jobsPerPageMax);
-      const range = { gt: keys.at(-1), lt: endOf(laneOf(keys[0]!)), limit, ...tables.options.read };
-      keys = await Array.fromAsync(tables.laneJobs.keys(range), textOf);
-      mayGoOn = keys.length === limit;
+      const { key } = jobs.at(-1)!;
+      jobs = await tables.listLanes(inLane(laneOf(key), ''), key, limit);
+      mayGoOn = jobs.length === limit;
     }
   }
 
@@ -132,28 +132,30 @@ export async function* jobsFrom(tables: Tables, head: string): AsyncGenerator<Ke
 /** Returns the fronts of all lanes, the oldest first. */
 export async function oldestFronts(tables: Tables): Promise<LaneFront[]> {
   const fronts = (await Array.fromAsync(frontsOfLanes(tables))).flat();
-  return fronts.sort((a, b) => timeOf(a.keys[0]!) - timeOf(b.keys[0]!));
+  return fronts.sort((a, b) => timeOf(a.jobs[0]!.key) - timeOf(b.jobs[0]!.key));
 }
 
 /** Yields the front of each lane, in one list for each read. */
 export async function* frontsOfLanes(tables: Tables): AsyncGenerator<LaneFront[]> {
   for await (const page of keysOfLanes(tables, (last) => endOf(laneOf(last)))) {
-    yield Array.from(Map.groupBy(page, laneOf).values(), (keys) => ({
-      keys: keys.slice(0, rowJobsPerWorker),
-      mayGoOn: keys.length > rowJobsPerWorker || keys.at(-1) === page.at(-1),
+    yield Array.from(Map.groupBy(page, ({ key }) => laneOf(key)).values(), (jobs) => ({
+      jobs: jobs.slice(0, rowJobsPerWorker),
+      mayGoOn: jobs.length > rowJobsPerWorker || jobs.at(-1) === page.at(-1),
     }));
   }
 }
 
 /** Yields keys of the lanes, in one list for each read. `boundAfter` gets the last key of a read, and says where the next one begins. */
 export async function* keysOfLanes(
-  { laneJobs, options }: Tables,
+  tables: Tables,
   boundAfter: (last: string) => string,
-): AsyncGenerator<string[]> {
-  let [gt, limit] = ['', keysPerPage.long];
+): AsyncGenerator<VersionedKey[]> {
+  let gt: string | undefined;
+  let limit = keysPerPage.long;
   for (let reads = 1; ; reads += 1) {
-    const keys = await Array.fromAsync(laneJobs.keys({ gt, limit, ...options.read }), textOf);
-    yield keys;
+    const page = await tables.listLanes('', gt, limit);
+    yield page;
+    const keys = page.map(({ key }) => key);
     if (keys.length < limit) return;
     gt = boundAfter(keys.at(-1)!);
     const hasLongLanes = new Set(keys.map(laneOf)).size <= Math.ceil(limit / longLaneKeys);

@@ -75,12 +75,12 @@ export function valueEntryOf<V extends AnyEncoding>(
   };
 }
 
-export function metadataOf({ version, expiresAtMs, valueBytes }: GetResponse): EntryMetadata {
-  return {
-    version: versionOf(version),
-    expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs,
-    valueBytes,
-  };
+export function metadataOf(response: GetResponse): EntryMetadata {
+  return { ...versionAndExpiryOf(response), valueBytes: response.valueBytes };
+}
+
+export function versionAndExpiryOf({ version, expiresAtMs }: EntryMessage): EntryMetadata {
+  return { version: versionOf(version), expiresAtMs: expiresAtMs === 0 ? undefined : expiresAtMs };
 }
 
 /** Returns the error for an entry that does not fit the encoding. Its field `key` has the key, which the caller has not seen yet. */

@@ -24,7 +24,7 @@ export async function sweepLanes(
   while (!pauses.isStopped()) {
     try {
       for await (const fronts of frontsOfLanes(tables)) {
-        const unmarked = fronts.map(({ keys }) => keys[0]!).filter((key) => !lanes.covers(key));
+        const unmarked = fronts.map(({ jobs }) => jobs[0]!.key).filter((key) => !lanes.covers(key));
         await pauses.sleep(readPauseMs);
         if (pauses.isStopped()) return;
         await Promise.all(unmarked.filter((key) => roster.rankFor(key) === 0).map(mark));
