@@ -46,7 +46,7 @@ export class GroupedQueues {
     this.#run = run;
     this.#planned = planned;
     this.#hasRate = seed % 2 === 0;
-    this.#hasGroupRate = seed % 4 < 2;
+    this.#hasGroupRate = seed % 4 >= 2;
     this.#fleet = fleet;
     const clockGapMs = Math.max(...cluster.skewsMs) - Math.min(...cluster.skewsMs);
     this.#ledger = new GroupLedger(run, {
