@@ -93,7 +93,7 @@ describe('atomic reads beside busy writers', () => {
         const entries = await kv.getAtomic([...large.map(([key]) => key), ...keys], {
           onPart: (bytes) => (keptBytes += bytes),
         });
-        const values = entries.map((entry) => entry!.value!);
+        const values = entries.map((entry) => entry!.value);
         expect(keptBytes).toBe(values.join('').length);
         expect(large.every(([, value]) => value === values.shift())).toBe(true);
         return values;

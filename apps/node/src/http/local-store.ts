@@ -65,10 +65,11 @@ export class LocalStore implements QueueStore {
     return found ? { value: parsed(value), version } : undefined;
   }
 
-  async getMetadata(key: string) {
+  /** A queue asks only for one key's version and size. With `getMetadata`, it would take this store for a client. */
+  async getAtomic([key]: readonly [string]) {
     const request = GetRequest.create({ key: Buffer.from(this.prefix + key), omitValue: true });
     const entry = await runOperation(this.#ports.kv, 'get', request, await this.#turn());
-    return entry.found ? entry : undefined;
+    return [entry.found ? entry : undefined];
   }
 
   put(key: string, value: unknown, options?: object): Promise<void> {
