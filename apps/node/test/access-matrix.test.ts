@@ -32,6 +32,8 @@ type Need =
   | 'write'
   | 'read and write'
   | 'admin'
+  | 'read of any'
+  | 'write of a queue'
   | 'read of all'
   | 'admin of all';
 
@@ -97,6 +99,9 @@ const routes: Record<string, Need> = {
   '/api/put': 'read and write',
   '/api/delete': 'read and write',
   '/api/explain': 'admin',
+  // A queue that the user may not read looks absent.
+  '/api/queue': 'read of any',
+  '/api/change-queue': 'write of a queue',
 };
 
 /** No key has this version. */
@@ -111,9 +116,13 @@ const callers: readonly { name: string; headers: Headers; has: readonly Need[] }
   { name: 'a wrong token', headers: { authorization: 'Bearer admin.guess' }, has: [] },
   { name: 'a wrong secret', headers: { 'kv-cluster-secret': '# rotated' }, has: [] },
   { name: 'a user without rights', headers: as('monitor'), has: ['identity'] },
-  { name: 'a reader', headers: as('reader'), has: ['identity', 'read'] },
+  { name: 'a reader', headers: as('reader'), has: ['identity', 'read', 'read of any'] },
   { name: 'a writer', headers: as('writer'), has: ['identity', 'write'] },
-  { name: 'an admin', headers: as('admin'), has: ['identity', 'read', 'write', 'read and write', 'admin'] },
+  {
+    name: 'an admin',
+    headers: as('admin'),
+    has: ['identity', 'read', 'read of any', 'write', 'read and write', 'admin'],
+  },
   { name: 'a member', headers: { 'kv-cluster-secret': clusterSecret }, has: ['membership'] },
 ];
 
@@ -239,11 +248,11 @@ describe.each(callers)('$name', ({ headers, has }) => {
     for (const [path, need] of Object.entries(routes)) {
       // Each answer of this route takes a second.
       for (const key of path === '/api/top' ? ['app:', 'xapp:'] : isOnKeys(need) ? keys : ['']) {
+        const fields = { key, prefix: key, text: '', ifVersion: '1-1', name: 'mail', action: 'pause' };
+        const isPost = isOnKeys(need) || path.endsWith('queue');
         const response = await fetch(`http://127.0.0.1:${node.httpPort!}${path}`, {
           headers: { ...headers, 'content-type': 'application/json' },
-          ...(isOnKeys(need)
-            ? { method: 'POST', body: JSON.stringify({ key, prefix: key, text: '', ifVersion: '1-1' }) }
-            : {}),
+          ...(isPost ? { method: 'POST', body: JSON.stringify(fields) } : {}),
         });
         const isNarrowed = ['/api/list', '/api/usage', '/api/top'].includes(path);
         // A list never ends.
