@@ -3,7 +3,7 @@ import type { Pair } from '../plan/pairs.js';
 
 /** A search for a deliberate bug begins with these runs. They only save time, so one may be stale or missing. */
 export const bugSeeds: Readonly<Record<string, Pair>> = {
-  'aborted-job-counts-as-done': ['queue', 4],
+  'aborted-job-counts-as-done': ['queue', 1],
   'absence-has-no-parent': ['outcomes', 6],
   'absence-without-version': ['transactions-absence', 1],
   'absent-delete-skipped': ['tickets', 1],
@@ -68,7 +68,7 @@ export const bugSeeds: Readonly<Record<string, Pair>> = {
   'group-limit-not-shared': ['queue-calm', 5],
   'group-limit-of-each-worker': ['queue-calm', 5],
   'group-pause-ignored': ['queue-calm', 1],
-  'group-rate-of-each-worker': ['queue-calm', 1],
+  'group-rate-of-each-worker': ['queue-calm', 2],
   'group-not-abandoned': ['imports', 7],
   'group-without-upper-bound': ['imports', 12],
   'held-job-is-overtaken': ['queue-calm', 1],
